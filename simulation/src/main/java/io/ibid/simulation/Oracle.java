@@ -177,11 +177,12 @@ final class Oracle {
                 continue;
             }
             Record record = state.record(touch.key());
-            shown.note(touch.key(), commit.id(), record == null ? VersionVector.EMPTY : record.vv());
+            VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
+            shown.note(touch.key(), commit.id(), vv);
             if (record != null) {
                 equalVectorsMeanEqualStates(peer, touch.key(), record.document());
                 for (Written transaction : byDocument.getOrDefault(touch.key(), List.of())) {
-                    see(shown, transaction, touch.key(), record.vv(), fresh);
+                    see(shown, transaction, touch.key(), vv, fresh);
                 }
             }
         }

@@ -58,6 +58,8 @@ final class SimulatedPeer {
     private PowerCutStorage disk;
     private final SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
+    /** From the next start on. */
+    long stagingBytesMax = 8L << 30;
 
     /**
      * @param isServer whether it takes everything; else it takes what it subscribes
@@ -211,11 +213,15 @@ final class SimulatedPeer {
                     machine.chunkBytes(),
                     machine.creditBytes(),
                     machine.stagedBytesInMemoryMax(),
-                    standard.stagingBytesMax(),
+                    stagingBytesMax,
                     machine.unitBytesMax(),
                     standard.tombstoneTtlHours());
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("DITTO_INITIAL_SYNC", machine.showsDownloads() ? "PROGRESSIVE" : "STRICT");
+            if (isServer && machine.clockSkewMsMax() == 0) {
+                // Clocks of worlds are hours apart, and yet everybody must have everything in the end.
+                parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
+            }
             database = new Database(
                     env,
                     new DatabaseConfig(

@@ -3,7 +3,10 @@ package io.ibid.simulation;
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
@@ -56,9 +59,36 @@ public final class Worlds {
                 stage -> Schedules.floods(stage, course, peers, documents, progress)));
     }
 
-    /** What peers can say to each other and none of those said in these worlds. */
+    /**
+     * Plays the scenes to which chance hardly ever leads, a world for each, with every rule in place.
+     *
+     * @param each gets the reports, up to the first with a violation
+     */
+    public static void scenes(long seed, Consumer<World.Report> each) {
+        List<Ablation> rules = Arrays.stream(Ablation.Switch.values())
+                .filter(rule -> Schedules.of(rule) != null)
+                .map(Ablation::of)
+                .toList();
+        inOrder(
+                0,
+                rules.size() - 1,
+                scene -> World.run(Bias.plan(seed, 0, rules.get((int) scene), Ablation.NONE)),
+                report -> {
+                    each.accept(report);
+                    return report.violation() == null;
+                });
+    }
+
+    /** What peers can say to each other and none of those said in these worlds, but for what no world can show. */
     public static List<String> unseen(SortedSet<String> messages) {
-        return Seen.ALL.stream().filter(message -> !messages.contains(message)).toList();
+        return Seen.ALL.stream()
+                .filter(message -> !messages.contains(message) && !Seen.BEYOND_WORLDS.containsKey(message))
+                .toList();
+    }
+
+    /** What no world can show, and why. */
+    public static SortedMap<String, String> beyond() {
+        return Collections.unmodifiableSortedMap(Seen.BEYOND_WORLDS);
     }
 
     /** Computes something for each number on all cores, and hands it over in order until told to stop. */

@@ -202,6 +202,42 @@ class DownloadTest extends SessionScene {
         assertThat(Lab.field(device, "cars", "r", "km")).isEqualTo("999");
     }
 
+    /** What was shown too early does not fit, and the CUT that ends the download comes before that is known. */
+    @Test
+    void what_cannot_be_shown_early_is_a_part_of_the_download_all_the_same() {
+        for (int count = 1; count < 60; count++) {
+            assertThat(isPaintedInAnyCase(count)).as("%s cars", count).isTrue();
+        }
+    }
+
+    private boolean isPaintedInAnyCase(int count) {
+        lab = Lab.showing(10_000_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.write(server, t -> {
+            Lab.insert(t, "cars", "a", "color", "red", "km", 1);
+            for (int i = 0; i < count; i++) {
+                Lab.insert(t, "cars", "b" + i, "color", "red", "km", 1);
+            }
+        });
+        lab.start(device, List.of(server), BLUE, BIKES);
+        lab.run(1_500);
+        lab.unsubscribe(device, BLUE);
+        lab.run(1_500);
+        lab.write(server, t -> Lab.set(t, "cars", "a", "color", "blue"));
+        lab.write(server, t -> {
+            for (int i = 0; i < count; i++) {
+                Lab.set(t, "cars", "b" + i, "text", "x".repeat(400));
+                Lab.set(t, "cars", "b" + i, "color", "blue");
+            }
+        });
+        lab.run(1_500);
+        lab.subscribe(device, BLUE);
+        lab.run(5_000);
+        return has(device, "cars", "a", "km") && has(device, "cars", "b" + (count - 1), "km");
+    }
+
     private boolean hasPainted(Ablation ablation) {
         lab = new Lab(ablation);
         server = lab.peer(true);

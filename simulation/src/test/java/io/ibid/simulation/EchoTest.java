@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A partner that shows an older version than ours gets ours, even if the link or the process dies between. */
@@ -19,7 +21,7 @@ class EchoTest extends SessionScene {
 
     private static int owed(SimulatedPeer peer, StoreId partner) {
         try (Published state = Lab.process(peer).database().published()) {
-            return state.owed(partner, 100).size();
+            return state.owed(partner, Integer.MAX_VALUE).size();
         }
     }
 
@@ -35,6 +37,10 @@ class EchoTest extends SessionScene {
      * so that the friend will offer an old copy to somebody who knows better. Its subscription does not select the new one.
      */
     private SimulatedPeer friendWithAStaleCopy() {
+        return friendWithStaleCopies(List.of("c"));
+    }
+
+    private SimulatedPeer friendWithStaleCopies(List<String> ids) {
         server = lab.peer(true);
         device = lab.peer(false);
         SimulatedPeer friend = lab.peer(false);
@@ -45,15 +51,72 @@ class EchoTest extends SessionScene {
         lab.write(server, t -> Lab.insert(t, "cars", "known", "color", "blue"));
         lab.run(40_000);
         device.die(false);
-        lab.write(server, t -> Lab.insert(t, "cars", "c", "color", "blue"));
-        lab.run(500);
-        assertThat(Lab.field(friend, "cars", "c", "color")).isEqualTo("blue");
+        lab.write(server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "color", "blue")));
+        lab.run(5_000);
+        assertThat(Lab.field(friend, "cars", ids.getLast(), "color")).isEqualTo("blue");
         friend.die(false);
         lab.start(device, List.of(server), CARS);
-        lab.run(500);
-        lab.write(device, t -> Lab.set(t, "cars", "c", "color", "red"));
-        lab.run(500);
+        lab.run(5_000);
+        lab.write(device, t -> ids.forEach(id -> Lab.set(t, "cars", id, "color", "red")));
+        lab.run(5_000);
         return friend;
+    }
+
+    /** The device knows what the friend lacks, and loses power before it could send it. Gives the friend's store. */
+    private StoreId restartBeforeTheRepairArrives(SimulatedPeer friend) {
+        lab.start(friend, List.of(device), BLUE);
+        lab.sent.clear();
+        while (lab.sent.stream().noneMatch(frame -> isAnswer(frame, friend))) {
+            lab.time.runUntil(lab.time.nowUs() + 50);
+        }
+        StoreId friendStore = storeId(friend);
+        device.die(true);
+        friend.die(false);
+        lab.run(5_000);
+        lab.start(device, List.of(), CARS);
+        return friendStore;
+    }
+
+    private static List<String> ids(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "c" + i).toList();
+    }
+
+    private void requireRepaired(SimulatedPeer friend, List<String> ids) {
+        assertThat(ids.stream()
+                        .filter(id -> !Lab.field(friend, "cars", id, "color").equals("red")))
+                .as("stale copies")
+                .isEmpty();
+        assertThat(Collections.frequency(lab.labels(), "RESUME"))
+                .as("one session, both ways")
+                .isEqualTo(2);
+        lab.write(device, t -> Lab.insert(t, "bikes", "b", "color", "red"));
+        lab.run(100);
+        assertThat(owed(device, storeId(friend))).as("settled").isZero();
+    }
+
+    @Test
+    void any_number_of_stale_copies_is_repaired_in_one_session() {
+        List<String> ids = ids(21_000);
+        SimulatedPeer friend = friendWithStaleCopies(ids);
+        lab.sent.clear();
+        lab.start(friend, List.of(device), BLUE);
+        lab.run(10_000);
+        requireRepaired(friend, ids);
+    }
+
+    /** Those that the device has evicted cannot be sent, and hold up nothing. */
+    @Test
+    void any_number_of_stale_copies_is_repaired_after_a_restart() {
+        List<String> ids = ids(12_000);
+        SimulatedPeer friend = friendWithStaleCopies(ids);
+        StoreId friendStore = restartBeforeTheRepairArrives(friend);
+        assertThat(owed(device, friendStore)).isEqualTo(ids.size());
+        List<String> evicted = ids.stream().sorted().limit(8_000).toList();
+        lab.write(device, t -> evicted.forEach(id -> Lab.evict(t, "cars", id)));
+        lab.sent.clear();
+        lab.start(friend, List.of(device), BLUE);
+        lab.run(10_000);
+        requireRepaired(friend, ids.stream().sorted().skip(8_000).toList());
     }
 
     @Test
@@ -118,16 +181,7 @@ class EchoTest extends SessionScene {
     @Test
     void the_repair_is_remembered_when_the_device_dies_before_it_was_delivered() {
         SimulatedPeer friend = friendWithAStaleCopy();
-        lab.start(friend, List.of(device), BLUE);
-        lab.sent.clear();
-        while (lab.sent.stream().noneMatch(frame -> isAnswer(frame, friend))) {
-            lab.time.runUntil(lab.time.nowUs() + 50);
-        }
-        StoreId friendStore = storeId(friend);
-        device.die(true);
-        friend.die(false);
-        lab.run(5_000);
-        lab.start(device, List.of(), CARS);
+        StoreId friendStore = restartBeforeTheRepairArrives(friend);
         assertThat(owed(device, friendStore)).isEqualTo(1);
         lab.start(friend, List.of(device), BLUE);
         lab.run(10_000);

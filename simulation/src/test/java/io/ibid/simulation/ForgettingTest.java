@@ -2,7 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.database.Database;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class ForgettingTest extends SessionScene {
         lab.sent.clear();
         lab.start(b, List.of(a), CARS);
         lab.run(5_000);
-        assertThat(lab.labels()).contains("RESET");
+        assertThat(lab.resets()).contains(Message.Reset.Reason.REAPED);
         assertThat(Lab.field(b, "cars", "today", "day")).isEqualTo("9");
     }
 
@@ -94,12 +94,6 @@ class ForgettingTest extends SessionScene {
         lab.run(10_000);
         assertThat(Lab.field(friend, "cars", "c", "color")).isEqualTo("nothing");
         assertThat(Lab.field(device, "cars", "c", "color")).isEqualTo("nothing");
-    }
-
-    private static void set(SimulatedPeer peer, String parameter, Value value) {
-        Database database = Lab.process(peer).database();
-        database.parameters().set(parameter, value);
-        database.parametersChanged();
     }
 
     @Test

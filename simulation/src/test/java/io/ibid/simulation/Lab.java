@@ -100,7 +100,7 @@ final class Lab {
         });
     }
 
-    private static boolean isGreeting(byte[] frame) {
+    static boolean isGreeting(byte[] frame) {
         return frame[2] == 1;
     }
 
@@ -247,5 +247,14 @@ final class Lab {
 
     List<String> labels() {
         return sent.stream().flatMap(frame -> frame.labels().stream()).toList();
+    }
+
+    /** Why resume tokens were refused. */
+    List<Message.Reset.Reason> resets() {
+        return sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .filter(Message.Reset.class::isInstance)
+                .map(message -> ((Message.Reset) message).reason())
+                .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,10 +15,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Sessions that earlier versions have had, frame by frame, with what each said: every later version must understand them alike. A file is
@@ -26,58 +29,173 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordedSessionTest extends SessionScene {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
+    private static final List<String> KEPT = List.of("2026-11", "2026-12");
+
+    private final List<String> frames = new ArrayList<>();
+    private final TreeSet<String> kinds = new TreeSet<>();
+    private SimulatedPeer friend;
+
     @ParameterizedTest
-    @ValueSource(strings = {"2026-11"})
+    @FieldSource("KEPT")
     void what_an_earlier_version_has_said_is_understood(String name) throws IOException {
-        String recorded;
-        try (InputStream in = RecordedSessionTest.class.getResourceAsStream("sessions/" + name + ".txt")) {
-            recorded = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-        }
-        List<String> frames =
+        String recorded = recorded(name);
+        List<String> sent =
                 recorded.lines().filter(line -> !line.startsWith(" ")).toList();
-        assertThat(frames).hasSizeGreaterThan(10);
-        assertThat(told(frames)).isEqualTo(recorded);
+        assertThat(sent).hasSizeGreaterThan(10);
+        assertThat(told(sent)).isEqualTo(recorded);
     }
 
-    /** Records a session of this version. */
+    @Test
+    void every_message_is_in_a_session_that_is_kept() throws IOException {
+        for (String name : KEPT) {
+            told(recorded(name).lines().filter(line -> !line.startsWith(" ")).toList());
+        }
+        for (Class<?> sealed : List.of(Message.class, Holding.class)) {
+            assertThat(sealed.getPermittedSubclasses())
+                    .extracting(Class::getSimpleName)
+                    .isSubsetOf(kinds);
+        }
+    }
+
+    private static String recorded(String name) throws IOException {
+        try (InputStream in = RecordedSessionTest.class.getResourceAsStream("sessions/" + name + ".txt")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Records what peers of this version say to each other. */
     @Test
     @EnabledIfSystemProperty(named = "ibid.corpus.session", matches = ".+")
     void a_session_of_this_version_is_kept() throws IOException {
-        List<String> frames = new ArrayList<>();
-        lab.network.tap((from, to, frame) ->
-                frames.add(from + " " + to + " " + HexFormat.of().formatHex(frame)));
-        connect();
-        insertCars(server, 3);
-        lab.run(100);
-        lab.write(device, t -> Lab.set(t, "cars", "id-100001", "field3", "changed"));
-        lab.write(device, t -> Lab.delete(t, "cars", "id-100002"));
-        lab.run(100);
-        lab.write(device, t -> Lab.evict(t, "cars", "id-100000"));
-        lab.subscribe(device, "SELECT * FROM `bikes` WHERE `bikes`.`size` > 3");
-        lab.write(server, t -> Lab.insert(t, "bikes", "b", "size", 5));
-        lab.run(2_000);
-        lab.write(server, t -> Lab.set(t, "bikes", "b", "size", 1));
-        lab.run(10_000);
+        lab = Lab.slow(100_000);
+        lab.network.tap((from, to, frame) -> {
+            if (frame[0] == 0) {
+                frames.add(from + " " + to + " " + HexFormat.of().formatHex(frame));
+            }
+        });
+        aFewChanges();
+        aMeshWhereOneIsGone();
+        aQueryThatDocumentsHaveLeft();
+        aDownloadThatBreaksOff();
+        forgottenDeletions();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
+    /** With an eviction. */
+    private void aFewChanges() {
+        connect();
+        lab.write(server, t -> {
+            Lab.insert(t, "cars", "a", "color", "red", "km", 1);
+            Lab.insert(t, "cars", "b", "color", "red");
+        });
+        lab.run(100);
+        lab.write(device, t -> Lab.set(t, "cars", "a", "color", "blue"));
+        lab.write(device, t -> Lab.evict(t, "cars", "b"));
+        lab.run(5_000);
+    }
+
+    /** Those who only gave word of changes are asked for one. */
+    private void aMeshWhereOneIsGone() {
+        friend = lab.peer(false);
+        lab.start(friend, List.of(server, device), CARS);
+        lab.run(500);
+        for (int i = 0; i < 9; i++) {
+            String id = "m" + i;
+            lab.write(List.of(server, device, friend).get(i % 3), t -> Lab.insert(t, "cars", id, "x", 1));
+            lab.run(50);
+        }
+        server.die(true);
+        lab.write(friend, t -> Lab.insert(t, "cars", "left", "x", 1));
+        lab.run(500);
+        friend.die(false);
+        device.die(false);
+    }
+
+    /** First one of a few, so that a filter is shorter; then one of many, so that a list is. */
+    private void aQueryThatDocumentsHaveLeft() {
+        String large = "SELECT * FROM `bikes` WHERE `bikes`.`size` > 3";
+        lab.start(server, List.of());
+        for (int round = 0; round < 2; round++) {
+            int count = 1 + 15 * round;
+            lab.write(server, t -> {
+                for (int i = 0; i < count; i++) {
+                    Lab.insert(t, "bikes", "b" + i, "size", 5);
+                }
+            });
+            lab.start(device, List.of(server), large);
+            lab.run(1_500);
+            device.die(false);
+            lab.write(server, t -> Lab.set(t, "bikes", "b0", "size", 1));
+            lab.start(device, List.of(server), large);
+            lab.run(1_500);
+            device.die(false);
+        }
+    }
+
+    /** The supplier dies when the first piece has come, and is back soon. */
+    private void aDownloadThatBreaksOff() {
+        lab.write(server, t -> {
+            Lab.insert(t, "books", "a", "text", "short");
+            Lab.insert(t, "books", "b", "text", "x".repeat(17_000));
+        });
+        int before = frames.size();
+        lab.start(device, List.of(server), "SELECT * FROM `books`");
+        while (!told(frames.subList(before, frames.size())).contains("CREDIT")) {
+            lab.run(1);
+        }
+        server.die(false);
+        lab.start(server, List.of());
+        lab.run(2_000);
+        device.die(false);
+    }
+
+    /** Two who have no server, one of them away for longer than the other remembers. */
+    private void forgottenDeletions() {
+        SimulatedPeer one = lab.peer(false);
+        SimulatedPeer other = lab.peer(false);
+        lab.start(one, List.of(), CARS);
+        lab.start(other, List.of(one), CARS);
+        lab.write(one, t -> {
+            Lab.insert(t, "cars", "old", "color", "red");
+            Lab.insert(t, "cars", "kept", "color", "red");
+        });
+        lab.run(1_000);
+        other.die(false);
+        lab.write(one, t -> Lab.delete(t, "cars", "old"));
+        one.die(false);
+        lab.run(9 * 24 * 3_600_000L);
+        lab.start(one, List.of(), CARS);
+        lab.run(70_000);
+        lab.write(one, t -> Lab.insert(t, "cars", "new", "color", "red"));
+        lab.start(other, List.of(one), CARS);
+        lab.run(2_000);
+        Lab.process(other).database().sync().stop();
+        lab.run(100);
+    }
+
     /** The frames, each with a line for every message in it. */
-    private static String told(List<String> frames) {
+    private String told(List<String> sent) {
         TreeMap<String, FrameReader> readers = new TreeMap<>();
         StringBuilder told = new StringBuilder();
-        for (String line : frames) {
+        for (String line : sent) {
             String[] words = line.split(" ", -1);
-            FrameReader reader = readers.computeIfAbsent(words[0] + " " + words[1], ends -> new FrameReader());
-            reader.open(HexFormat.of().parseHex(words[2]));
+            byte[] frame = HexFormat.of().parseHex(words[2]);
+            String ends = words[0] + " " + words[1];
+            if (Lab.isGreeting(frame)) {
+                readers.put(ends, new FrameReader());
+            }
+            FrameReader reader = Objects.requireNonNull(readers.get(ends));
+            reader.open(frame);
             told.append(line).append('\n');
             for (Message message = reader.next(); message != null; message = reader.next()) {
+                kinds.add(message.getClass().getSimpleName());
                 told.append("  ").append(told(message)).append('\n');
             }
         }
         return told.toString();
     }
 
-    private static String told(Message message) {
+    private String told(Message message) {
         return switch (message) {
             case Message.Hello hello ->
                 "HELLO " + hello.databaseId() + " " + hello.storeId() + " " + hello.isServer() + " at " + hello.head();
@@ -89,9 +207,12 @@ class RecordedSessionTest extends SessionScene {
                             .append(' ')
                             .append(entry.delta().vv())
                             .append(' ')
-                            .append(entry.delta().slots());
+                            .append(
+                                    entry.delta().isDigest()
+                                            ? "digest"
+                                            : entry.delta().slots());
                 }
-                yield entries.toString();
+                yield entries + told(chunk.reached());
             }
             case Message.Subs subs -> {
                 StringBuilder queries = new StringBuilder("SUBS " + subs.revision());
@@ -99,12 +220,43 @@ class RecordedSessionTest extends SessionScene {
                 subs.removed().forEach(id -> queries.append(" -").append(id));
                 yield queries.toString();
             }
-            case Message.Resume resume -> "RESUME at " + resume.commit() + " of " + resume.queries();
+            case Message.Resume resume -> {
+                StringBuilder places = new StringBuilder("RESUME at " + resume.commit() + " of " + resume.queries());
+                resume.unfinished().forEach(download -> places.append(told(download.reached())));
+                yield places.toString();
+            }
             case Message.Cut cut -> "CUT " + cut.commit() + " after " + cut.sequence() + " for " + cut.revision();
             case Message.Ack ack -> "ACK " + ack.commit();
+            case Message.Need need -> {
+                StringBuilder wanted = new StringBuilder("NEED");
+                need.documents()
+                        .forEach(one -> wanted.append(" ")
+                                .append(Oracle.name(one.key()))
+                                .append(" ")
+                                .append(one.vector()));
+                yield wanted.toString();
+            }
             case Message.Forget forget -> "FORGET " + forget.number() + " " + forget.documents();
             case Message.Credit credit -> "CREDIT " + credit.total();
+            case Message.Mode mode -> "MODE " + (mode.isLazy() ? "lazy" : "eager");
+            case Message.Reset reset -> "RESET " + reset.reason() + " " + reset.collections();
+            case Message.Recon recon -> {
+                kinds.add(recon.step().getClass().getSimpleName());
+                yield "RECON " + recon.query() + " " + recon.step();
+            }
+            case Message.Held held -> {
+                kinds.add(held.holding().getClass().getSimpleName());
+                yield "HELD " + held.collection() + " " + held.holding();
+            }
             default -> message.label();
         };
+    }
+
+    private static String told(Message.@Nullable Milestone reached) {
+        return reached == null
+                ? ""
+                : " up to " + reached.commit() + " "
+                        + (reached.document() == null ? "" : Oracle.name(reached.document())) + " read at "
+                        + reached.readAt();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +82,7 @@ class RestoreTest {
         lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));
         lab.write(one, t -> Lab.insert(t, "cars", "new2", "color", "green"));
         lab.run(10_000);
-        assertThat(lab.labels()).contains("RESET");
+        assertThat(lab.resets()).contains(Message.Reset.Reason.CHAIN);
         assertThat(storeId(one)).isNotEqualTo(before);
         for (SimulatedPeer peer : List.of(one, other)) {
             assertThat(Lab.field(peer, "cars", "after", "color")).isEqualTo("blue");
@@ -96,6 +97,7 @@ class RestoreTest {
         StoreId before = storeId(one);
         restore(false);
         lab.run(10_000);
+        assertThat(lab.resets()).contains(Message.Reset.Reason.AHEAD);
         assertThat(storeId(one)).isNotEqualTo(before);
         assertThat(Lab.field(one, "cars", "after", "color")).isEqualTo("blue");
         assertThat(Lab.field(one, "cars", "both", "seen")).isEqualTo("by others");

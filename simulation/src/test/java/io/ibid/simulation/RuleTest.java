@@ -39,29 +39,40 @@ class RuleTest {
     @MethodSource("rules")
     void a_missing_rule_is_found_within_a_hundred_seeds_and_only_because_it_is_missing(Rule rule) {
         World.Report wrong = firstWrong(rule);
-        assertThat(wrong).isNotNull();
         assertThat(World.run(Bias.plan(wrong.seed(), 0, rule.ablation(), Ablation.NONE))
                         .violation())
                 .isNull();
     }
 
-    /** What is never said was never tried. Of the others, those of stores that were put back have RestoreTest, and the rest is reserved or takes 65,000 commits. */
+    /** What is never said was never tried. */
     @Test
     void together_worlds_hear_everything_that_peers_can_say() {
         TreeSet<String> said = new TreeSet<>();
         rules().forEach(rule -> said.addAll(
                 World.run(Bias.plan(0, 0, rule.ablation(), Ablation.NONE)).messages()));
-        assertThat(Worlds.unseen(said)).isSubsetOf("RESET STORE", "RESET AHEAD", "RESET OLD", "RESET ECHO");
+        assertThat(Worlds.unseen(said)).isEmpty();
     }
 
+    /** Random worlds hear everything but this. */
+    @Test
+    void scenes_keep_every_promise_and_hear_why_a_resume_token_is_refused() {
+        TreeSet<String> said = new TreeSet<>();
+        Worlds.scenes(1, report -> {
+            assertThat(report.violation()).as(report.toString()).isNull();
+            said.addAll(report.messages());
+        });
+        assertThat(said).contains("RESET CHAIN", "RESET REAPED", "RESET FILTER");
+    }
+
+    /** One seed after the other: most rules are missed in the first worlds, and those begun ahead would be for nothing. */
     private static World.Report firstWrong(Rule rule) {
-        World.Report[] found = new World.Report[1];
-        Worlds.inOrder(
-                0, SEEDS - 1, seed -> World.run(Bias.plan(seed, 0, rule.ablation(), rule.ablation())), report -> {
-                    found[0] = report.violation() == null ? null : report;
-                    return report.violation() == null;
-                });
-        return found[0];
+        for (long seed = 0; seed < SEEDS; seed++) {
+            World.Report report = World.run(Bias.plan(seed, 0, rule.ablation(), rule.ablation()));
+            if (report.violation() != null) {
+                return report;
+            }
+        }
+        throw new AssertionError("nobody misses " + rule + " in " + SEEDS + " worlds");
     }
 
     @Test

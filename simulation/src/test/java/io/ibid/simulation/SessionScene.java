@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ibid.core.database.Database;
+import io.ibid.core.value.Value;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,12 @@ class SessionScene {
         lab.start(server, List.of());
         lab.start(device, List.of(server), CARS);
         lab.run(100);
+    }
+
+    static void set(SimulatedPeer peer, String parameter, Value value) {
+        Database database = Lab.process(peer).database();
+        database.parameters().set(parameter, value);
+        database.parametersChanged();
     }
 
     void insertCars(SimulatedPeer peer, int count) {

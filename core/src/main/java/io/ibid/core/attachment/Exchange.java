@@ -1,18 +1,31 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.store.record.AttachmentId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What is said on the channel of attachments with one neighbour: its wishes go to {@link Serving}, its gifts to {@link Fetches}. Loop only. */
-public final class Exchange {
+public final class Exchange implements Channel {
     private final Neighbour neighbour;
     private final Fetches fetches;
-    private final Serving serving;
+    private final Inventory inventory;
+    /** Most neighbours never ask for anything. */
+    private @Nullable Serving serving;
 
     Exchange(Neighbour neighbour, Fetches fetches, Inventory inventory) {
         this.neighbour = neighbour;
         this.fetches = fetches;
-        this.serving = new Serving(neighbour, fetches, inventory);
+        this.inventory = inventory;
+    }
+
+    private Serving serving() {
+        Serving now = serving;
+        if (now == null) {
+            now = new Serving(neighbour, fetches, inventory);
+            serving = now;
+        }
+        return now;
     }
 
     String name() {
@@ -28,14 +41,15 @@ public final class Exchange {
     }
 
     /** A frame has come. Throws {@link BlobProtocolException} when the partner must not have sent it. */
+    @Override
     public void received(byte[] frame) {
         List<BlobMessage> messages = BlobCodec.messages(frame);
         for (BlobMessage message : messages) {
             switch (message) {
-                case BlobMessage.Want want -> serving.on(want);
-                case BlobMessage.Drop drop -> serving.on(drop);
-                case BlobMessage.AskHashes ask -> serving.on(ask);
-                case BlobMessage.Ask ask -> serving.on(ask);
+                case BlobMessage.Want want -> serving().on(want);
+                case BlobMessage.Drop drop -> serving().on(drop);
+                case BlobMessage.AskHashes ask -> serving().on(ask);
+                case BlobMessage.Ask ask -> serving().on(ask);
                 case BlobMessage.None none -> fetches.on(this, none);
                 case BlobMessage.Have have -> fetches.on(this, have);
                 case BlobMessage.Hashes hashes -> fetches.on(this, hashes);
@@ -45,27 +59,37 @@ public final class Exchange {
     }
 
     /** Everything that was queued for the neighbour has left. */
+    @Override
     public void drained() {
-        serving.drained();
+        if (serving != null) {
+            serving.drained();
+        }
     }
 
     /** The link is gone; last call. */
+    @Override
     public void closed() {
-        serving.close();
+        if (serving != null) {
+            serving.close();
+        }
         fetches.left(this);
     }
 
     /** What is here of the content has changed: the neighbour is told, if it wants it. */
     void tell(AttachmentId id) {
-        serving.tell(id);
+        if (serving != null) {
+            serving.tell(id);
+        }
     }
 
     /** How many hops further the neighbour wants the content to be looked for; negative when it does not want it. */
     int wantedTtl(AttachmentId id) {
-        return serving.wantedTtl(id);
+        return serving == null ? -1 : serving.wantedTtl(id);
     }
 
     void forgetOldWants() {
-        serving.forgetOldWants();
+        if (serving != null) {
+            serving.forgetOldWants();
+        }
     }
 }

@@ -23,11 +23,8 @@ public final class HybridClock {
     /** How far ahead of the wall clock a foreign time may be to be adopted. */
     public static final long SOFT_BOUND_MS = 5 * 60_000;
 
-    /** How far ahead of the wall clock a foreign time may be to be accepted at all, unless configured: 366 days. */
+    /** How far ahead of the wall clock a foreign time may be to be accepted at all, unless told otherwise: 366 days. */
     public static final long HARD_BOUND_MS = 366L * 24 * 3_600_000;
-
-    /** The same for a server: one hour. */
-    public static final long SERVER_HARD_BOUND_MS = 3_600_000;
 
     /** How much time a lease takes in advance. */
     public static final long LEASE_MS = 10_000;

@@ -1,8 +1,8 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.Attachments;
-import io.ibid.core.attachment.Exchange;
 import io.ibid.core.attachment.Neighbour;
+import io.ibid.core.env.Channel;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.session.SideChannel;
 
@@ -16,9 +16,8 @@ record AttachmentChannel(Attachments attachments) implements SideChannel {
     }
 
     @Override
-    public Conversation begin(Line line) {
-        Exchange exchange = attachments.connected(neighbour(line));
-        return new ChannelTalk("attachments", exchange::received, exchange::drained, exchange::closed);
+    public Channel begin(Line line) {
+        return new ChannelTalk("attachments", attachments.connected(neighbour(line)));
     }
 
     private static Neighbour neighbour(Line line) {

@@ -1,24 +1,21 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.BlobProtocolException;
-import io.ibid.core.sync.session.SideChannel;
+import io.ibid.core.env.Channel;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.value.MalformedException;
-import java.util.function.Consumer;
 
 /**
- * What a session tells one of the channels beside its own about one partner.
+ * Lets a session end when the partner breaks the rules of another channel.
  *
  * @param subject what the channel is for, as errors call it
- * @param taker takes a frame, or throws because the partner must not have sent it
  */
-record ChannelTalk(String subject, Consumer<byte[]> taker, Runnable whenDrained, Runnable whenClosed)
-        implements SideChannel.Conversation {
+record ChannelTalk(String subject, Channel channel) implements Channel {
 
     @Override
     public void received(byte[] frame) {
         try {
-            taker.accept(frame);
+            channel.received(frame);
         } catch (MalformedException | BlobProtocolException e) {
             throw new ProtocolException("on the channel of " + subject + ": " + e.getMessage());
         }
@@ -26,11 +23,11 @@ record ChannelTalk(String subject, Consumer<byte[]> taker, Runnable whenDrained,
 
     @Override
     public void drained() {
-        whenDrained.run();
+        channel.drained();
     }
 
     @Override
     public void closed() {
-        whenClosed.run();
+        channel.closed();
     }
 }

@@ -33,6 +33,7 @@ import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.direction.InitialSync;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,11 +74,17 @@ public final class Database implements Writer {
     /** Opens or creates the database on the environment's durable storage. Blocks; before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
         this.env = env;
-        this.store = Store.open(env.durable(), config.identity(), env.clock(), env.randomness(), config.ablation());
+        this.parameters = config.parameters();
+        this.store = Store.open(
+                env.durable(),
+                config.identity(),
+                env.clock(),
+                env.randomness(),
+                config.ablation(),
+                TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         long batchBytes = config.sync().unitBytesMax();
         store.limitBatches(batchBytes);
         store.spillTo(env.scratch(), batchBytes / 2);
-        this.parameters = config.parameters();
         this.statements = new StatementCache(() -> parameters.current().get(Catalogue.DQL_STATEMENT_CACHE_SIZE));
         this.turn = new WriterTurn(env.clock());
         this.watch = new TransactionWatch(turn, env.clock(), env.timers(), parameters);

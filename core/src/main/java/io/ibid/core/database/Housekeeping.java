@@ -3,16 +3,16 @@ package io.ibid.core.database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.Decided;
-import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.partner.StoredTokens;
 import org.slf4j.Logger;
 
 /**
- * Lets the store forget, soon after it was opened and then every day, in small steps between which other writers come. A step
- * that fails ends the walk; the next one begins anew. Confinement: loop.
+ * Lets the store forget, soon after it was opened and then every day: partners that stay away, then what only they had still to hear of, in
+ * small steps between which other writers come. A step that fails ends the walk; the next one begins anew. Confinement: loop.
  */
 final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
@@ -37,8 +37,9 @@ final class Housekeeping {
     }
 
     private void run() {
-        long days = database.parameters().current().get(Catalogue.DAYS_BETWEEN_REAPING);
-        timers.after(days * DAY_MS, this::run);
+        ParameterValues values = database.parameters().current();
+        timers.after(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS, this::run);
+        database.sync().forgetPartners(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
         if (!walking) {
             walking = true;
             step(reaper());
@@ -48,13 +49,12 @@ final class Housekeeping {
     /** A walk with the settings in force now. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
-        return new Reaper(
-                config.forgetting(sync.tombstones().hours()), sync::mayForget, StoredTokens::evictionsToldUpTo);
+        return new Reaper(config.forgetting(sync.tombstones().hours()), StoredTokens::evictionsToldUpTo);
     }
 
     private void step(Reaper reaper) {
-        Change[] change = new Change[1];
-        database.submit(head -> change[0] = reaper.step(head), decided -> {
+        Reaper.Guard guard = database.sync().forgettable();
+        database.submit(head -> reaper.step(head, guard), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 LOG.warn("Forgetting expired tombstones stopped for today: {}", cause.getMessage());
                 walking = false;

@@ -1,7 +1,7 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.mesh.Exchange;
 import io.ibid.core.mesh.Neighbour;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.sync.session.SideChannel;
@@ -22,9 +22,8 @@ record PresenceChannel(Presence presence) implements SideChannel {
     }
 
     @Override
-    public Conversation begin(Line line) {
-        Exchange exchange = presence.connected(neighbour(line));
-        return new ChannelTalk("presence", exchange::received, () -> {}, exchange::closed);
+    public Channel begin(Line line) {
+        return new ChannelTalk("presence", presence.connected(neighbour(line)));
     }
 
     private static Neighbour neighbour(Line line) {

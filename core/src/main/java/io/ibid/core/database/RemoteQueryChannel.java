@@ -1,7 +1,7 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.remote.Exchange;
 import io.ibid.core.remote.Neighbour;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.sync.session.SideChannel;
@@ -16,9 +16,8 @@ record RemoteQueryChannel(RemoteQueries queries) implements SideChannel {
     }
 
     @Override
-    public Conversation begin(Line line) {
-        Exchange exchange = queries.connected(neighbour(line));
-        return new ChannelTalk("remote queries", exchange::received, exchange::drained, exchange::closed);
+    public Channel begin(Line line) {
+        return new ChannelTalk("remote queries", queries.connected(neighbour(line)));
     }
 
     private static Neighbour neighbour(Line line) {

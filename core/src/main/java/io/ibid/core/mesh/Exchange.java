@@ -1,5 +1,6 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -8,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What is said with one neighbour about who is there. Loop only. */
-public final class Exchange {
+public final class Exchange implements Channel {
     private static final int FRAME_BYTES = 64 << 10;
 
     private final Presence presence;
@@ -25,6 +26,7 @@ public final class Exchange {
     }
 
     /** A frame has come. Throws {@link io.ibid.core.value.MalformedException} when it is none. */
+    @Override
     public void received(byte[] frame) {
         List<PresenceMessage> messages = PresenceCodec.messages(frame);
         if (!presence.isTalkedAboutWith(neighbour)) {
@@ -41,6 +43,7 @@ public final class Exchange {
     }
 
     /** The link is gone; last call. */
+    @Override
     public void closed() {
         presence.left(this);
     }

@@ -1,51 +1,31 @@
 package io.ibid.core.remote;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.ByteWriter;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The questions of both sides on one link. Loop only. */
-public final class Exchange {
+public final class Exchange implements Channel {
     /** A question must fit into one frame. */
     private static final int QUESTION_BYTES_MAX = 1_000_000;
 
-    private static final int PART_BYTES = 64 << 10;
-
-    /** Answers that are made or sent at the same time; each may take megabytes. */
-    private static final int ANSWERS_AT_ONCE = 2;
-
-    /** An answer waits while so much is queued: documents need the link too. */
-    private static final long QUEUED_BYTES_MAX = 128 << 10;
-
     private final RemoteQueries queries;
     private final Neighbour neighbour;
-    private final SortedMap<Long, Waiting> waiting = new TreeMap<>();
-    private final Deque<RemoteMessage.Ask> queue = new ArrayDeque<>();
-    private final SortedMap<Long, Runnable> answering = new TreeMap<>();
-    private final Deque<Sending> sending = new ArrayDeque<>();
+    private Map<Long, Waiting> waiting = Collections.emptyMap();
+    /** Most neighbours never ask. */
+    private @Nullable Answering answering;
+
     private long asked;
 
     /** A question of ours whose answer has not come, or not whole. */
     private record Waiting(RemoteQueries.Terms terms, ByteWriter body, Timers.Timer timer, Consumer<Reply> done) {}
-
-    /** An answer of ours that is on its way. */
-    private static final class Sending {
-        private final long number;
-        private final byte[] body;
-        private int sent;
-
-        private Sending(long number, byte[] body) {
-            this.number = number;
-            this.body = body;
-        }
-    }
 
     Exchange(RemoteQueries queries, Neighbour neighbour) {
         this.queries = queries;
@@ -57,27 +37,40 @@ public final class Exchange {
     }
 
     /** A frame has come. Throws {@link io.ibid.core.value.MalformedException} when it is none. */
+    @Override
     public void received(byte[] frame) {
         switch (RemoteCodec.message(frame)) {
-            case RemoteMessage.Ask question -> admit(question);
-            case RemoteMessage.Cancel(long number) -> cancel(number);
+            case RemoteMessage.Ask question -> answering().admit(question);
+            case RemoteMessage.Cancel(long number) -> answering().cancel(number);
             case RemoteMessage.Part part -> take(part);
             case RemoteMessage.Refuse(long number, Reply.Refused reply) -> end(number, reply);
         }
     }
 
+    private Answering answering() {
+        Answering now = answering;
+        if (now == null) {
+            now = new Answering(queries, neighbour);
+            answering = now;
+        }
+        return now;
+    }
+
     /** Everything queued on the link has left. */
+    @Override
     public void drained() {
-        pump();
+        if (answering != null) {
+            answering.pump();
+        }
     }
 
     /** The link is gone; last call. */
+    @Override
     public void closed() {
         queries.left(this);
-        List.copyOf(answering.values()).forEach(Runnable::run);
-        queue.clear();
-        answering.clear();
-        sending.clear();
+        if (answering != null) {
+            answering.close();
+        }
         Reply gone = refusal("the connection to the device broke before it had answered");
         List.copyOf(waiting.keySet()).forEach(number -> end(number, gone));
     }
@@ -94,6 +87,7 @@ public final class Exchange {
             return () -> {};
         }
         Timers.Timer timer = queries.timers().after(terms.timeoutMs(), () -> giveUp(number, terms));
+        waiting = waiting.isEmpty() ? new TreeMap<>() : waiting;
         waiting.put(number, new Waiting(terms, new ByteWriter(), timer, done));
         neighbour.send(frame);
         return () -> {
@@ -136,72 +130,5 @@ public final class Exchange {
 
     private static Reply.Refused refusal(String description) {
         return new Reply.Refused(ErrorCode.QUERY_EXECUTION.text(), description);
-    }
-
-    // ---- answering
-
-    private void admit(RemoteMessage.Ask question) {
-        if (!neighbour.isServer() || !neighbour.isDialled()) {
-            refuse(question.number(), "this device answers only the servers that it has dialled");
-        } else if (queue.size() >= queries.waitingMax()) {
-            refuse(question.number(), "too many questions wait at this device");
-        } else {
-            queue.add(question);
-            answerNext();
-        }
-    }
-
-    private void refuse(long number, String why) {
-        refuse(number, new Reply.Refused(ErrorCode.QUERY_UNSUPPORTED.text(), why));
-    }
-
-    private void answerNext() {
-        while (!queue.isEmpty() && answering.size() + sending.size() < ANSWERS_AT_ONCE) {
-            RemoteMessage.Ask next = queue.remove();
-            long number = next.number();
-            // Put in before it begins, so that an answer within the call finds it.
-            answering.put(number, () -> {});
-            Runnable cancel = queries.respondent().begin(next.question(), reply -> answered(number, reply));
-            answering.replace(number, cancel);
-        }
-    }
-
-    private void answered(long number, Reply reply) {
-        if (answering.remove(number) != null) {
-            switch (reply) {
-                case Reply.Answered(byte[] body) -> sending.add(new Sending(number, body));
-                case Reply.Refused refused -> refuse(number, refused);
-            }
-            pump();
-        }
-    }
-
-    private void cancel(long number) {
-        queue.removeIf(question -> question.number() == number);
-        Runnable cancel = answering.remove(number);
-        if (cancel != null) {
-            cancel.run();
-        }
-        sending.removeIf(answer -> answer.number == number);
-        answerNext();
-    }
-
-    private void refuse(long number, Reply.Refused reply) {
-        neighbour.send(RemoteCodec.frame(new RemoteMessage.Refuse(number, reply)));
-    }
-
-    private void pump() {
-        while (!sending.isEmpty() && neighbour.queuedBytes() < QUEUED_BYTES_MAX) {
-            Sending answer = sending.getFirst();
-            int end = Math.min(answer.body.length, answer.sent + PART_BYTES);
-            boolean isLast = end == answer.body.length;
-            neighbour.send(RemoteCodec.frame(
-                    new RemoteMessage.Part(answer.number, isLast, Arrays.copyOfRange(answer.body, answer.sent, end))));
-            answer.sent = end;
-            if (isLast) {
-                sending.removeFirst();
-            }
-        }
-        answerNext();
     }
 }

@@ -68,6 +68,8 @@ public final class Catalogue {
             added("days_between_reaping", new Whole(1, 36_500), Value.of(1), AT_ONCE);
     public static final Parameter<Long> TOMBSTONE_REAP_BATCH_SIZE =
             added("tombstone_reap_batch_size", new Whole(1, 1_000_000), Value.of(10_000), AT_ONCE);
+    public static final Parameter<Long> PEER_STATE_RETENTION_DAYS =
+            added("peer_state_retention_days", new Whole(1, 36_500), Value.of(30), AT_ONCE);
 
     // ---- system collections and observers
 
@@ -90,6 +92,8 @@ public final class Catalogue {
             added("unit_bytes_max", new Whole(1 << 20, 256 << 20), Value.of(256 << 20), AT_START);
     public static final Parameter<Long> STAGING_BYTES_MAX = whole("staging_bytes_max", 1 << 20, 8L << 30, AT_START);
     public static final Parameter<Long> SYNC_FRAME_BYTES_MAX = whole("sync_frame_bytes_max", 65_536, 1 << 20, NONE);
+    public static final Parameter<Long> CLOCK_AHEAD_HOURS_MAX =
+            added("clock_ahead_hours_max", new Whole(1, 8784), Value.of(8784), AT_START);
     public static final Parameter<String> INITIAL_SYNC =
             added("initial_sync", Choice.of("AUTO", "STRICT", "PROGRESSIVE"), Value.of("AUTO"), AT_ONCE);
     public static final Parameter<Long> INITIAL_SYNC_STRICT_BYTES_MAX =

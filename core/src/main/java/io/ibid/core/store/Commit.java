@@ -138,7 +138,7 @@ public final class Commit implements AutoCloseable {
         };
     }
 
-    /** Of a unit: the documents of which this store knew more than the supplier. */
+    /** Of a unit: the documents of which this store knew more than the supplier, at most {@link Change.Unit#ECHOES_MAX}. */
     public List<DocumentKey> echoes() {
         return echoes;
     }

@@ -70,7 +70,7 @@ public final class Store implements AutoCloseable {
         this.published = opened.acquire();
     }
 
-    /** As {@link #open(Storage, StoreIdentity, Clock, Randomness, Ablation, long)}, with the bound of a small peer. */
+    /** As {@link #open(Storage, StoreIdentity, Clock, Randomness, Ablation, long)}, accepting times up to {@link HybridClock#HARD_BOUND_MS} ahead. */
     public static Store open(
             Storage durable, StoreIdentity identity, Clock clock, Randomness randomness, Ablation ablation) {
         return open(durable, identity, clock, randomness, ablation, HybridClock.HARD_BOUND_MS);

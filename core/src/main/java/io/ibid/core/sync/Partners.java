@@ -8,7 +8,9 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.direction.KnownTokens;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.partner.StoredTokens;
 import io.ibid.core.sync.receive.ReceiveSide;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.supply.SupplySide;
@@ -17,7 +19,9 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +39,9 @@ final class Partners {
     private final SortedMap<PeerKey, Known> byKey = new TreeMap<>();
     private volatile StatusRows rows = StatusRows.NONE;
     private volatile boolean tellsMilliseconds;
+    /** Whether there was a server whose row is gone. */
+    private boolean hadServer;
+
     private boolean rowsScheduled;
     private boolean saveScheduled;
 
@@ -48,6 +55,9 @@ final class Partners {
         long anchored;
 
         long lastReceivedMs;
+        /** When it was last heard of in a session; what is known of it is kept for a while from then on. */
+        long lastMetMs;
+
         String lastError = "";
         /** Where it stood when its last session of this process ended; none when that is not known. */
         List<Waiting.Place> lastPlaces = List.of();
@@ -76,9 +86,15 @@ final class Partners {
         this.input = input;
         this.writer = writer;
         for (Acknowledgement row : saved) {
+            if (row.isFormerServer()) {
+                hadServer = true;
+                continue;
+            }
             Known known = new Known(PeerKey.of(row.peerKey()), row.storeId(), row.isServer());
             known.acknowledged = row.commit();
             known.lastReceivedMs = row.lastReceivedMs();
+            known.isUnsaved = row.lastMetMs() == 0;
+            known.lastMetMs = known.isUnsaved ? env.clock().wallMs() : row.lastMetMs();
             byKey.put(known.key, known);
         }
     }
@@ -107,14 +123,10 @@ final class Partners {
         touched(known);
     }
 
-    /**
-     * Whether a server has everything up to the commit, as far as it has told this process; true when none was ever met.
-     *
-     * @param isSent whether servers get the collection in question at all
-     */
-    boolean serverHas(long commit, boolean isSent) {
-        boolean hasServer = byKey.values().stream().anyMatch(known -> known.isServer);
-        return !hasServer || (isSent && serverHas() >= commit);
+    /** What {@link #serverHas} says, but the greatest number where no server was ever met: then nothing waits for one. */
+    long anchor() {
+        boolean hasServer = hadServer || byKey.values().stream().anyMatch(known -> known.isServer);
+        return hasServer ? serverHas() : Long.MAX_VALUE;
     }
 
     /** Up to which commit some server has everything, as far as it has told this process; 0 for none. */
@@ -135,6 +147,7 @@ final class Partners {
     }
 
     void left(Session session) {
+        changed();
         ReceiveSide receive = session.receive();
         Partner partner = session.partner();
         if (receive != null && partner != null) {
@@ -157,12 +170,53 @@ final class Partners {
     }
 
     private void touched(Known known) {
+        known.lastMetMs = env.clock().wallMs();
         known.isUnsaved = true;
         if (!saveScheduled) {
             saveScheduled = true;
             env.timers().after(SAVE_AFTER_MS, this::save);
         }
         changed();
+    }
+
+    /**
+     * Forgets whoever was in no session for so long, and where we stood with it: should it come back, both compare what they have. Only that
+     * there was a server is never forgotten, for without it deletions would be that no server has heard of.
+     */
+    void forget(long keptMs, KnownTokens tokens) {
+        input.get().sessions().stream()
+                .filter(session -> session.receive() != null)
+                .forEach(session -> touched(of(session.greeted())));
+        long endMs = env.clock().wallMs() - keptMs;
+        List<SidePut> puts = new ArrayList<>();
+        for (Known known : List.copyOf(byKey.values())) {
+            if (known.lastMetMs <= endMs) {
+                byKey.remove(known.key);
+                puts.add(Acknowledgement.removal(known.key.bytes()));
+                if (known.isServer) {
+                    hadServer = true;
+                    puts.add(Acknowledgement.formerServer().put());
+                }
+            }
+        }
+        forgetTokens(endMs, tokens, puts);
+        write(puts);
+        save();
+        changed();
+    }
+
+    /** Those for stores of no partner: also what partners have left behind that go on under a new id. */
+    private void forgetTokens(long endMs, KnownTokens tokens, List<SidePut> puts) {
+        SortedSet<StoreId> stores = new TreeSet<>();
+        byKey.values().forEach(known -> stores.add(known.storeId));
+        try (Published now = published.get()) {
+            now.tokens().forEach((supplier, token) -> {
+                if (!stores.contains(supplier) && StoredTokens.comparedMs(token) <= endMs) {
+                    tokens.remove(supplier);
+                    puts.add(SidePut.token(supplier, null));
+                }
+            });
+        }
     }
 
     /** Writes down what has changed since the last time. */
@@ -177,10 +231,15 @@ final class Partners {
                                 known.storeId,
                                 known.isServer,
                                 known.acknowledged,
-                                known.lastReceivedMs)
+                                known.lastReceivedMs,
+                                known.lastMetMs)
                         .put());
             }
         }
+        write(puts);
+    }
+
+    private void write(List<SidePut> puts) {
         if (!puts.isEmpty()) {
             writer.submit(head -> head.beside(puts), ignored -> {});
         }

@@ -1,6 +1,7 @@
 package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.receive.ReceiveSide;
@@ -10,6 +11,7 @@ import io.ibid.core.sync.supply.SupplyTally;
 import io.ibid.core.sync.supply.Waiting;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,14 @@ record PeerStatus(
      *
      * @param unacknowledged what was sent and is not acknowledged
      * @param causalGaps documents that came from it after something that depends on them
+     * @param refused how many of its changes were not taken, by reason
      */
     record Counted(
             String transport,
             String address,
             Waiting unacknowledged,
             long causalGaps,
+            Value.Struct refused,
             long byScope,
             long byPermission,
             long bySubscription) {
@@ -53,9 +57,18 @@ record PeerStatus(
                     session.link().remoteAddress(),
                     new Waiting(tally.unacknowledgedDocuments(), tally.unacknowledgedBytes()),
                     receive == null ? 0 : receive.causalGaps(),
+                    refused(receive == null ? new Refusals() : receive.refusals()),
                     tally.withheldByScope(),
                     tally.withheldByPermission(),
                     tally.passedOver);
+        }
+
+        private static Value.Struct refused(Refusals refusals) {
+            Value.Struct.Builder counts = Value.Struct.builder();
+            for (Refusals.Reason reason : Refusals.Reason.values()) {
+                counts.put(reason.name().toLowerCase(Locale.ROOT), Value.of(refusals.count(reason)));
+            }
+            return counts.build();
         }
     }
 
@@ -110,6 +123,7 @@ record PeerStatus(
             row.put("transport", Value.of(session.transport()))
                     .put("address", Value.of(session.address()))
                     .put("causal_gaps", Value.of(session.causalGaps()))
+                    .put("refused", session.refused())
                     .put(
                             "withheld",
                             Value.Struct.builder()

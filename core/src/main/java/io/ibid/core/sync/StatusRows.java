@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rows of the system collections about sync, as they were at one moment. Immutable.
  *
- * @param causalGaps how many documents of a collection were kept away from partners in the sessions that run
+ * @param causalGaps how many documents of a collection were kept away from partners, or not taken from them, in the sessions that run
  */
 record StatusRows(
         List<PartnerStatus> partners,
@@ -73,6 +73,9 @@ record StatusRows(
             info.add(status(known, session, status));
             if (session != null && session.supply() != null) {
                 session.supply().tally().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+            }
+            if (session != null && session.receive() != null) {
+                session.receive().refusals().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
             }
             peers.add(PeerStatus.of(known, session, status));
         }

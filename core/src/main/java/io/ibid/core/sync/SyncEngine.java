@@ -12,12 +12,13 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.HintFields;
+import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
-import io.ibid.core.sync.direction.OwedDocuments;
 import io.ibid.core.sync.direction.Scratch;
+import io.ibid.core.sync.direction.Supplies;
 import io.ibid.core.sync.direction.SyncConfig;
 import io.ibid.core.sync.partner.Access;
 import io.ibid.core.sync.partner.Partner;
@@ -62,7 +63,7 @@ public final class SyncEngine {
     private final Admission admission;
     private final Renewals renewals;
     private final TombstoneLife tombstones;
-    private final OwedDocuments owed = new OwedDocuments();
+    private final Supplies supplies = new Supplies();
     private final Diallings diallings;
     private final Host host = new Host();
     private final List<SideChannel> sideChannels = new ArrayList<>();
@@ -88,13 +89,13 @@ public final class SyncEngine {
         this.writer = writer;
         this.access = new ScopedAccess(access, config.isServer());
         this.ablation = ablation;
-        this.scratch = new Scratch(env.scratch(), env.offload(), config.stagedBytesInMemoryMax());
+        this.scratch = new Scratch(env.scratch(), env.offload(), config);
         this.tombstones = new TombstoneLife(config.isServer(), config.tombstoneTtlHours());
         this.diallings = new Diallings(env, this::connected);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
             Runnable wake = () -> List.copyOf(sessions).forEach(Session::previewEnded);
-            this.downloads = new Downloads(scratch, env.timers(), now.tokens(), wake);
+            this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), wake);
             this.partners = new Partners(env, published, now.acknowledgements(), this::rowsInput, writer);
         }
         this.renewals = new Renewals(env.clock(), writer, () -> {
@@ -165,6 +166,7 @@ public final class SyncEngine {
     /** A commit was published. In the order of commits. */
     public void onCommit(Commit commit) {
         downloads.onCommit(commit);
+        supplies.fresh().add(commit);
         List.copyOf(sessions).forEach(session -> session.onCommit(commit));
         partners.changed();
     }
@@ -192,14 +194,16 @@ public final class SyncEngine {
         return subscriptions;
     }
 
-    /**
-     * Whether a tombstone may be forgotten as far as partners are concerned: whoever has a server keeps it until the server has it, and
-     * nobody forgets what a session that is under way has not delivered yet.
-     */
-    public boolean mayForget(String collection, long commit) {
-        boolean isSent = access.scopes().of(collection).admits(true) || ablation.has(Ablation.Switch.ANCHORACK);
-        return sessions.stream().allMatch(session -> session.hasDelivered(commit))
-                && (partners.serverHas(commit, isSent) || ablation.has(Ablation.Switch.NOANCHOR));
+    /** Which tombstones partners need no more, as things are now. */
+    public Reaper.Guard forgettable() {
+        long delivered =
+                sessions.stream().mapToLong(Session::deliveredUpTo).min().orElse(Long.MAX_VALUE);
+        return new Forgettable(delivered, partners.anchor(), access.scopes(), ablation);
+    }
+
+    /** Forgets partners without a session for so many milliseconds. */
+    public void forgetPartners(long keptMs) {
+        partners.forget(keptMs, downloads.tokens());
     }
 
     /** Any thread. What tombstones must keep, so that deletions find their way. */
@@ -217,7 +221,7 @@ public final class SyncEngine {
         partners.tellMilliseconds(does);
     }
 
-    /** Any thread. How many documents of a collection are kept away from partners in the sessions that run. */
+    /** Any thread. How many documents of a collection are kept away from partners, or not taken from them, in the sessions that run. */
     public SortedMap<String, Long> causalGaps() {
         return partners.causalGaps();
     }
@@ -323,8 +327,8 @@ public final class SyncEngine {
         }
 
         @Override
-        public OwedDocuments owed() {
-            return owed;
+        public Supplies supplies() {
+            return supplies;
         }
 
         @Override
@@ -371,7 +375,7 @@ public final class SyncEngine {
         public void failed(Session session, FaultCode code, String text, boolean byPartner) {
             farewells.log(session, code, (byPartner ? "the partner ended the session: " : "session ended: ") + text);
             Partner partner = session.partner();
-            if (byPartner && partner != null && code != FaultCode.DUPLICATE && code != FaultCode.STOPPING) {
+            if (partner != null && code.isShown(byPartner)) {
                 partners.failed(partner, text);
             }
         }
@@ -387,12 +391,8 @@ public final class SyncEngine {
         @Override
         public void ended(Session session, String reason) {
             sessions.remove(session);
-            Partner partner = session.partner();
-            if (partner != null) {
-                partners.left(session);
-            }
+            partners.left(session);
             diallings.ended(session, reason);
-            partners.changed();
         }
     }
 }

@@ -101,7 +101,7 @@ class HybridClockTest {
     @Test
     void documents_beyond_the_hard_bound_are_not_acceptable() {
         HybridClock device = clock(NOW, 0);
-        HybridClock server = new HybridClock(NOW, 0, HybridClock.SERVER_HARD_BOUND_MS);
+        HybridClock server = new HybridClock(NOW, 0, 3_600_000);
         VersionVector inAnHour = VersionVector.of(A, HybridClock.at(NOW + 3_600_000));
         VersionVector inTwoHours = VersionVector.of(A, HybridClock.at(NOW + 7_200_000));
         assertThat(server.isAcceptable(inAnHour, NOW)).isTrue();

@@ -3,6 +3,8 @@ package io.ibid.core.query;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.QueryException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ final class Fuzzer {
     private static final long MILLISECONDS_MAX = 6_000;
 
     private static final int SHOWN_MAX = 300;
+
+    private static final int GIANT = 20_000;
 
     /** As much as the threads have that prepare whatever comes from outside. */
     private static final long STACK_BYTES = 4 << 20;
@@ -36,8 +40,12 @@ final class Fuzzer {
     }
 
     private static @Nullable String search(Subject subject, long from, long to) {
+        Set<Integer> giants = new HashSet<>();
         for (long seed = from; seed < to; seed++) {
             String text = new HostileTexts(seed).text();
+            if (text.length() >= GIANT && !giants.add(text.hashCode())) {
+                continue; // only giants take long, and most are drawn again and again
+            }
             String fault = fault(subject, text);
             if (fault != null) {
                 String shown = text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "..." : text;

@@ -219,15 +219,15 @@ final class HostileTexts extends Dice {
     private String tower() {
         int height = pick(List.of(3, 50, 254, 255, 256, 257, 300, 2000, 20_000));
         StringBuilder open = new StringBuilder();
-        StringBuilder close = new StringBuilder();
+        List<String> close = new ArrayList<>();
         boolean mixed = maybe(2);
         List<String> level = pick(LEVELS);
         for (int i = 0; i < height; i++) {
             level = mixed ? pick(LEVELS) : level;
             open.append(level.get(0));
-            close.insert(0, level.get(1));
+            close.add(level.get(1));
         }
-        String end = maybe(4) ? "" : close.toString();
+        String end = maybe(4) ? "" : String.join("", close.reversed());
         return pick(
                         "SELECT ",
                         "SELECT * FROM c WHERE ",

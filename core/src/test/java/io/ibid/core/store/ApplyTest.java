@@ -40,7 +40,6 @@ class ApplyTest {
                         unit.absent(),
                         -1,
                         unit.late(),
-                        unit.dropped(),
                         unit.sidePuts(),
                         unit.node());
             case Change.Beside beside -> beside;

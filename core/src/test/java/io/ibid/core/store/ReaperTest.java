@@ -27,9 +27,9 @@ class ReaperTest {
     }
 
     private static long walk(TestStore store, Reaper.Rule rule, Reaper.Guard guard, long told) {
-        Reaper reaper = new Reaper(rule, guard, token -> told);
+        Reaper reaper = new Reaper(rule, token -> told);
         while (!reaper.isDone()) {
-            store.write(reaper.step(store.store.head()));
+            store.write(reaper.step(store.store.head(), guard));
         }
         return reaper.reaped();
     }
@@ -108,11 +108,11 @@ class ReaperTest {
                 store.delete("x" + i);
             }
             store.clock.nowMs += 2 * TTL_MS;
-            Reaper reaper = new Reaper(rule(4), ALL, token -> 0);
-            store.write(reaper.step(store.store.head()));
+            Reaper reaper = new Reaper(rule(4), token -> 0);
+            store.write(reaper.step(store.store.head(), ALL));
             store.upsert("{\"_id\":\"x5\",\"back\":true}");
             while (!reaper.isDone()) {
-                store.write(reaper.step(store.store.head()));
+                store.write(reaper.step(store.store.head(), ALL));
             }
             assertThat(reaper.reaped()).isEqualTo(9);
             assertThat(store.read("x5")).isEqualTo("{\"_id\":\"x5\",\"back\":true}");

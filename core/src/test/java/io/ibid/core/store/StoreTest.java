@@ -266,7 +266,7 @@ class StoreTest {
     void acknowledgements_are_read_back() {
         try (TestStore store = new TestStore(1)) {
             byte[] peer = TestStore.identity(5).devicePublicKey();
-            Acknowledgement row = new Acknowledgement(peer, new StoreId(1, 2), true, 0, 77);
+            Acknowledgement row = new Acknowledgement(peer, new StoreId(1, 2), true, 0, 77, 78);
             store.write(store.store.head().beside(List.of(row.put())));
             store.upsert("{\"_id\":\"x\"}");
             try (Published published = store.store.published()) {
@@ -275,6 +275,7 @@ class StoreTest {
                 assertThat(read.storeId()).isEqualTo(new StoreId(1, 2));
                 assertThat(read.isServer()).isTrue();
                 assertThat(read.lastReceivedMs()).isEqualTo(77);
+                assertThat(read.lastMetMs()).isEqualTo(78);
             }
         }
     }

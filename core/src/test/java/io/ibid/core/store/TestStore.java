@@ -41,11 +41,11 @@ public final class TestStore implements AutoCloseable {
 
     final MemoryStorage storage;
     final TestClock clock = new TestClock();
-    final Store store;
+    public final Store store;
     final Ablation ablation;
     WriteSettings settings = WriteSettings.STANDARD;
 
-    TestStore(int device) {
+    public TestStore(int device) {
         this(device, new MemoryStorage(), Ablation.NONE);
     }
 
@@ -104,7 +104,7 @@ public final class TestStore implements AutoCloseable {
         return write(transaction.seal());
     }
 
-    long write(Change change) {
+    public long write(Change change) {
         try (Commit commit = store.write(change)) {
             if (commit != null) {
                 store.publish(commit);
@@ -116,7 +116,7 @@ public final class TestStore implements AutoCloseable {
     }
 
     /** INSERT of a JSON document into cars, upserting. */
-    long upsert(String json) {
+    public long upsert(String json) {
         return transact(tx -> tx.insert(CARS, struct(json), Typing.FLEXIBLE, Target.Conflict.UPDATE, false));
     }
 

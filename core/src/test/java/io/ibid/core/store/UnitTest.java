@@ -17,6 +17,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.ReadSettings;
@@ -267,8 +268,9 @@ class UnitTest {
         supplier.delete("d");
         TestUnit unit = TestUnit.since(supplier, 0);
         unit.reception = reception(Reception.Interest.SOME);
-        Change.Unit change = (Change.Unit) store.store.head().unit(unit);
-        assertThat(change.dropped()).isEqualTo(2);
+        Refusals refusals = new Refusals();
+        Change change = (Change) store.store.head().unit(unit, refusals);
+        assertThat(refusals.count(Refusals.Reason.SUBSCRIPTION)).isEqualTo(2);
         store.write(change);
         assertThat(store.scan(CARS)).containsExactly("{\"_id\":\"a\",\"tenant\":\"mine\"}");
         assertThat(store.record("c").isTombstone()).isTrue();
@@ -289,8 +291,9 @@ class UnitTest {
         supplier.update("a", set("tenant", "\"mine\""));
         unit.add(key("a"), delta(supplier, "a", new Known.ByCommit(1)));
         unit.reception = reception(Reception.Interest.SOME);
-        Change.Unit change = (Change.Unit) store.store.head().unit(unit);
-        assertThat(change.dropped()).isZero();
+        Refusals refusals = new Refusals();
+        Change change = (Change) store.store.head().unit(unit, refusals);
+        assertThat(refusals.count(Refusals.Reason.SUBSCRIPTION)).isZero();
         store.write(change);
         assertThat(store.read("a")).isEqualTo("{\"_id\":\"a\",\"tenant\":\"mine\"}");
     }
@@ -323,8 +326,10 @@ class UnitTest {
         supplier.upsert("{\"_id\":\"good\"}");
         supplier.clock.nowMs += 400 * 24 * 3_600_000L;
         supplier.upsert("{\"_id\":\"frozen\"}");
-        Change.Unit change = (Change.Unit) store.store.head().unit(TestUnit.since(supplier, 0));
-        assertThat(change.dropped()).isEqualTo(1);
+        Refusals refusals = new Refusals();
+        Change change = (Change) store.store.head().unit(TestUnit.since(supplier, 0), refusals);
+        assertThat(refusals.count(Refusals.Reason.CLOCK)).isEqualTo(1);
+        assertThat(refusals.examples()).containsEntry(Refusals.Reason.CLOCK, key("frozen"));
         store.write(change);
         assertThat(store.scan(CARS)).containsExactly("{\"_id\":\"good\"}");
     }

@@ -15,6 +15,7 @@ import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -229,7 +230,7 @@ public final class Apply {
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
                 if (!unit.accepted().get(position)) {
                     if (unit.behind().get(position)) {
-                        echoes.add(staged.key());
+                        owe(staged.key());
                     }
                     continue;
                 }
@@ -251,10 +252,17 @@ public final class Apply {
             }
         }
         repeated.forEach(this::write);
-        byte[] at = new ByteWriter(10).varint(commit).toByteArray();
-        for (DocumentKey echo : echoes) {
-            batch.put(Keys.echo(unit.unit().supplier(), tables.collection(echo.collection()), echo.id()), at);
-            relieve();
+    }
+
+    /** The supplier is behind on the document. */
+    private void owe(DocumentKey key) {
+        StoreId supplier = ((Change.Unit) change).unit().supplier();
+        batch.put(
+                Keys.echo(supplier, tables.collection(key.collection()), key.id()),
+                new ByteWriter(10).varint(commit).toByteArray());
+        relieve();
+        if (echoes.size() < Change.Unit.ECHOES_MAX) {
+            echoes.add(key);
         }
     }
 
@@ -271,7 +279,7 @@ public final class Apply {
         }
         MergeOutcome outcome = document.merge(delta, commit, base.ablation());
         if (outcome.receiverKnewMore()) {
-            echoes.add(staged.key());
+            owe(staged.key());
         }
         int origin = document.vv().equals(delta.vv()) ? supplier : 0;
         return new Held(held.record(), document, held.changed() || outcome.changed(), origin);

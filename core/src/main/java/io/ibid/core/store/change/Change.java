@@ -40,7 +40,7 @@ public sealed interface Change extends Proposal {
     default boolean makesCommit() {
         return switch (this) {
             case Local local -> true;
-            case Unit unit -> true;
+            case Unit unit -> !unit.accepted().isEmpty();
             case Beside beside -> false;
             case Reap reap -> false;
             case Indexing indexing -> false;
@@ -61,7 +61,8 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * A unit of another store, all floors checked.
+     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes what the supplier is
+     * behind on.
      *
      * @param accepted the positions of the deltas to merge, in the order of {@link IncomingUnit#open}
      * @param repeated the documents with more than one accepted delta
@@ -69,7 +70,6 @@ public sealed interface Change extends Proposal {
      * @param absent the accepted positions whose document was not here when it was decided; good only on the state {@code version}
      * @param version the state that was decided on
      * @param late how many documents lacked something until now that what is shown depends on
-     * @param dropped how many deltas the receive rule or the bounds of the clock kept out
      */
     record Unit(
             long hlc,
@@ -80,10 +80,12 @@ public sealed interface Change extends Proposal {
             BitSet absent,
             long version,
             int late,
-            int dropped,
             List<SidePut> sidePuts,
             NodeEffects node)
             implements Change {
+        /** Of the documents that the supplier is behind on so many are told at once. The store has them all. */
+        public static final int ECHOES_MAX = 10_000;
+
         public Unit {
             sidePuts = List.copyOf(sidePuts);
         }

@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
 
 /**
  * What a store takes from others: documents that it holds already, and those that one of its own subscriptions selects. Asked by the
- * holder of the writer turn about documents that it does not hold.
+ * holder of the writer turn, about documents that it does not hold unless said otherwise.
  */
 public interface Reception {
 
@@ -27,6 +27,11 @@ public interface Reception {
             return true;
         }
     };
+
+    /** Whether the supplier may change the document. Asked about all of them. */
+    default boolean admits(DocumentKey key) {
+        return true;
+    }
 
     /** Which documents of the collection the subscriptions select. */
     Interest interest(String collection);

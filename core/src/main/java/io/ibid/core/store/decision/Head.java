@@ -12,6 +12,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.NodeEffects;
 import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
@@ -132,7 +133,12 @@ public final class Head {
      * @return a {@code Need} when deltas build on what is not here, {@link Change#NOTHING} when nothing in it is new
      */
     public Proposal unit(IncomingUnit unit) {
-        return new UnitDecision(this, unit).decide();
+        return unit(unit, new Refusals());
+    }
+
+    /** Likewise, and tells what of it is not taken; not to be believed when the answer is a {@code Need}. */
+    public Proposal unit(IncomingUnit unit, Refusals refusals) {
+        return new UnitDecision(this, unit, refusals).decide();
     }
 
     /** A change of side puts alone. */
@@ -148,6 +154,11 @@ public final class Head {
     /** Notes documents of which a partner has an older version than this store. They must be here. */
     public Change owe(StoreId partner, List<DocumentKey> documents) {
         return echoes(partner, documents, new byte[0]);
+    }
+
+    /** Documents that the partner is behind on, at most so many. */
+    public List<DocumentKey> owed(StoreId partner, int max) {
+        return newest.owed(partner, max);
     }
 
     /** The partner has them now. */

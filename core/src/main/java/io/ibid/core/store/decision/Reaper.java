@@ -49,16 +49,14 @@ public final class Reaper {
     private static final long HOUR_MS = 3_600_000;
 
     private final Rule rule;
-    private final Guard guard;
     private final ToLongFunction<Token> toldUpTo;
     private byte @Nullable [] nextTombstone = Keys.tombstonesFrom(0);
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
     private long reaped;
 
     /** @param toldUpTo our own commit up to which the partner of a token was told of evictions */
-    public Reaper(Rule rule, Guard guard, ToLongFunction<Token> toldUpTo) {
+    public Reaper(Rule rule, ToLongFunction<Token> toldUpTo) {
         this.rule = rule;
-        this.guard = guard;
         this.toldUpTo = toldUpTo;
     }
 
@@ -73,13 +71,13 @@ public final class Reaper {
     }
 
     /** The next part. */
-    public Change step(Head head) {
+    public Change step(Head head, Guard guard) {
         Image image = head.image();
         Epochs epochs = new Epochs(head, image.identity().epoch());
         List<Change.Evict> tombstones = new ArrayList<>();
         List<DocumentKey> evictions = new ArrayList<>();
         if (nextTombstone != null) {
-            nextTombstone = expired(head, image, nextTombstone, epochs, tombstones);
+            nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
             nextEviction = told(image, nextEviction, evictions);
         }
@@ -93,7 +91,8 @@ public final class Reaper {
 
     /** Gives where the next step goes on; null at the end. */
     private byte @Nullable [] expired(
-            Head head, Image image, byte[] from, Epochs epochs, List<Change.Evict> tombstones) {
+            Head head, Guard guard, byte[] from, Epochs epochs, List<Change.Evict> tombstones) {
+        Image image = head.image();
         if (rule.tombstoneTtlMs < 0) {
             return null;
         }

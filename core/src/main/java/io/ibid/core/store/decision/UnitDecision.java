@@ -9,6 +9,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -40,16 +41,18 @@ final class UnitDecision {
     private final BitSet accepted = new BitSet();
     private final BitSet behind = new BitSet();
     private final BitSet absent = new BitSet();
-    private final BitSet dropped = new BitSet();
+    private final BitSet unwanted = new BitSet();
+    private final Refusals refusals;
     private final LatestChanges news = new LatestChanges();
     private final long believedUpTo;
     private int late;
 
-    UnitDecision(Head head, IncomingUnit unit) {
+    UnitDecision(Head head, IncomingUnit unit, Refusals refusals) {
         this.head = head;
         this.image = head.image();
         this.ablation = image.ablation();
         this.unit = unit;
+        this.refusals = refusals;
         this.believedUpTo = head.believedUpTo();
     }
 
@@ -61,7 +64,8 @@ final class UnitDecision {
         if (!needs.isEmpty()) {
             return new Need(needs);
         }
-        if (accepted.isEmpty()) {
+        refusals.add(Refusals.Reason.SUBSCRIPTION, unwanted.cardinality());
+        if (accepted.isEmpty() && behind.isEmpty()) {
             return Change.NOTHING;
         }
         head.latest().add(news);
@@ -75,8 +79,7 @@ final class UnitDecision {
                 absent,
                 image.version(),
                 late,
-                dropped.cardinality(),
-                unit.sidePuts(),
+                accepted.isEmpty() ? List.of() : unit.sidePuts(),
                 head.effects(image.identity().epoch()));
     }
 
@@ -87,8 +90,9 @@ final class UnitDecision {
         try (IncomingUnit.Deltas deltas = unit.open()) {
             int position = 0;
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-                if (!isAcceptable(staged)) {
-                    dropped.set(position);
+                Refusals.Reason refusal = refusal(staged);
+                if (refusal != null) {
+                    refusals.add(refusal, staged.key());
                 } else if (seen.add(staged.key())) {
                     decide(position, staged);
                 } else {
@@ -99,8 +103,12 @@ final class UnitDecision {
         return repeated;
     }
 
-    private boolean isAcceptable(IncomingUnit.Staged staged) {
-        return head.isAcceptable(staged.delta().vv());
+    /** Why the delta is refused whatever it says; null when it is not. */
+    private Refusals.@Nullable Reason refusal(IncomingUnit.Staged staged) {
+        if (!unit.reception().admits(staged.key())) {
+            return Refusals.Reason.PERMISSION;
+        }
+        return head.isAcceptable(staged.delta().vv()) ? null : Refusals.Reason.CLOCK;
     }
 
     private void decide(int position, IncomingUnit.Staged staged) {
@@ -111,7 +119,7 @@ final class UnitDecision {
         if (!delta.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
             needs.add(new Need.Document(key, here));
         } else if (record == null && !isWanted(key, delta)) {
-            dropped.set(position);
+            unwanted.set(position);
         } else if (!delta.vv().isAtMost(here)) {
             accept(position, delta, record == null);
             follow(key, here, delta.vv());
@@ -188,11 +196,11 @@ final class UnitDecision {
         try (IncomingUnit.Deltas deltas = unit.open()) {
             int position = 0;
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-                if (repeated.contains(staged.key()) && isAcceptable(staged)) {
+                if (repeated.contains(staged.key()) && refusal(staged) == null) {
                     accepted.clear(position);
                     behind.clear(position);
                     absent.clear(position);
-                    dropped.clear(position);
+                    unwanted.clear(position);
                     Course course = courses.get(staged.key());
                     if (course == null) {
                         course = new Course(head.record(staged.key()));
@@ -236,7 +244,7 @@ final class UnitDecision {
             course.news.forEach(accepted::set);
             follow(key, course.here, course.document.vv());
         } else {
-            course.deltas.forEach(dropped::set);
+            course.deltas.forEach(unwanted::set);
         }
     }
 }

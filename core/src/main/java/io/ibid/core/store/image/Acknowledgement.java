@@ -14,14 +14,36 @@ import io.ibid.core.value.ByteWriter;
  * @param isServer whether its role was server
  * @param commit our greatest commit that it acknowledged as durable
  * @param lastReceivedMs when the last unit with content from it was applied, milliseconds since 1970, 0 for never
+ * @param lastMetMs when it was last heard of in a session, milliseconds since 1970, 0 when that is not known
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record Acknowledgement(byte[] peerKey, StoreId storeId, boolean isServer, long commit, long lastReceivedMs) {
+public record Acknowledgement(
+        byte[] peerKey, StoreId storeId, boolean isServer, long commit, long lastReceivedMs, long lastMetMs) {
+    private static final StoreId NO_STORE = new StoreId(0, 0);
+
+    /** What stays of servers whose rows are gone: that there was one. */
+    public static Acknowledgement formerServer() {
+        return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0);
+    }
+
+    /** Whether this is {@link #formerServer}, and no partner. */
+    public boolean isFormerServer() {
+        return storeId.equals(NO_STORE);
+    }
+
+    /** Removes the row of this partner. */
+    public static SidePut removal(byte[] peerKey) {
+        return new SidePut(Keys.acknowledgement(peerKey), null);
+    }
 
     /** Writes this row with a change. */
     public SidePut put() {
         ByteWriter out = new ByteWriter(32);
-        out.bytes(storeId.bytes()).u8(isServer ? 1 : 0).varint(commit).varint(lastReceivedMs);
+        out.bytes(storeId.bytes())
+                .u8(isServer ? 1 : 0)
+                .varint(commit)
+                .varint(lastReceivedMs)
+                .varint(lastMetMs);
         return new SidePut(Keys.acknowledgement(peerKey), out.toByteArray());
     }
 
@@ -29,7 +51,12 @@ public record Acknowledgement(byte[] peerKey, StoreId storeId, boolean isServer,
         ByteReader in = new ByteReader(value);
         in.varint();
         StoreId storeId = StoreId.of(in.bytes(StoreId.LENGTH));
-        Acknowledgement row = new Acknowledgement(peerKey, storeId, in.varint(1) == 1, in.varint(), in.varint());
+        boolean isServer = in.varint(1) == 1;
+        long commit = in.varint();
+        long lastReceivedMs = in.varint();
+        // Rows of the first versions end here.
+        long lastMetMs = in.remaining() == 0 ? 0 : in.varint();
+        Acknowledgement row = new Acknowledgement(peerKey, storeId, isServer, commit, lastReceivedMs, lastMetMs);
         in.expectEnd();
         return row;
     }

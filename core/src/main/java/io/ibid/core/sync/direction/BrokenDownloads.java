@@ -13,7 +13,9 @@ public final class BrokenDownloads {
 
     private final Scratch scratch;
     private final Timers timers;
-    private final SortedMap<StoreId, List<Leftover>> bySupplier = new TreeMap<>();
+    private final SortedMap<StoreId, List<Kept>> bySupplier = new TreeMap<>();
+
+    private record Kept(Leftover download, Timers.Timer end) {}
 
     BrokenDownloads(Scratch scratch, Timers timers) {
         this.scratch = scratch;
@@ -21,24 +23,28 @@ public final class BrokenDownloads {
     }
 
     public void leave(StoreId supplier, Leftover download) {
-        bySupplier.computeIfAbsent(supplier, id -> new ArrayList<>()).add(download);
-        timers.after(KEPT_MS, () -> {
-            List<Leftover> left = bySupplier.getOrDefault(supplier, new ArrayList<>());
-            if (left.removeIf(one -> one == download)) {
-                discard(download);
-            }
+        Timers.Timer end = timers.after(KEPT_MS, () -> {
+            bySupplier.getOrDefault(supplier, new ArrayList<>()).removeIf(one -> one.download() == download);
+            discard(download);
         });
+        bySupplier.computeIfAbsent(supplier, id -> new ArrayList<>()).add(new Kept(download, end));
     }
 
     /** Hands over what is left of the supplier's. */
     public List<Leftover> take(StoreId supplier) {
-        List<Leftover> left = bySupplier.remove(supplier);
-        return left == null ? List.of() : left;
+        List<Kept> left = bySupplier.remove(supplier);
+        return left == null ? List.of() : left.stream().map(this::taken).toList();
     }
 
-    /** Documents were evicted here, and their suppliers do not know: what was to build on them is of no use. */
-    void evicted() {
-        bySupplier.values().forEach(left -> left.forEach(this::discard));
+    /** A timer that goes on would hold what was staged in memory for the rest of the day. */
+    private Leftover taken(Kept kept) {
+        kept.end().cancel();
+        return kept.download();
+    }
+
+    /** They have to begin again: the room is needed, or documents were evicted here on which they were to build. */
+    public void discardAll() {
+        bySupplier.values().forEach(left -> left.forEach(kept -> discard(taken(kept))));
         bySupplier.clear();
     }
 

@@ -29,5 +29,8 @@ public interface Conversation {
     /** Ends the session with an ERROR. */
     void fail(FaultCode code, String text);
 
+    /** Likewise, and asks the partner to stay away for so long; we do not dial it meanwhile either. */
+    void fail(FaultCode code, String text, long retryAfterMs);
+
     boolean isEnded();
 }

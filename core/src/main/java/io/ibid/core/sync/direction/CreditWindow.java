@@ -11,6 +11,7 @@ public final class CreditWindow {
     private final long windowBytes;
     private long granted = INITIAL_BYTES;
     private long received;
+    private long putAway;
 
     public CreditWindow(long windowBytes) {
         this.windowBytes = windowBytes;
@@ -24,8 +25,13 @@ public final class CreditWindow {
         }
     }
 
-    /** The total to grant now that so much was put away, or 0 when it is not worth a message yet. */
-    public long toGrant(long putAway) {
+    /** So many bytes of the stream are where they stay. */
+    public void putAway(long bytes) {
+        putAway += bytes;
+    }
+
+    /** The total to grant now, or 0 when it is not worth a message yet. */
+    public long toGrant() {
         long total = putAway + windowBytes;
         if (received == 0 || granted - received >= windowBytes / 2 || total <= granted + windowBytes / 4) {
             return 0;

@@ -50,8 +50,11 @@ public interface DirectionHost {
     /** For the first time in this session a document of the collection is kept from the partner, who subscribes to it, by its scope. */
     void withheld(Partner partner, String collection);
 
-    /** What sessions leave for the next one. */
-    OwedDocuments owed();
+    /** Something went wrong with the partner that does not end the session; its row says so. */
+    void blamed(Partner partner, String what);
+
+    /** What is known of supplying beyond this session. */
+    Supplies supplies();
 
     /** Another history goes by the id of our store. */
     void forked(String why);

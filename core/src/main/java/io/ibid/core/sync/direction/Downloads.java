@@ -1,5 +1,6 @@
 package io.ibid.core.sync.direction;
 
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.image.Token;
@@ -16,6 +17,7 @@ public final class Downloads {
     private final KnownTokens tokens = new KnownTokens();
     private final BrokenDownloads broken;
     private final Preview preview;
+    private final Setback setback;
     private final EagerLinks eagerLinks = new EagerLinks();
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
@@ -23,8 +25,10 @@ public final class Downloads {
      * @param stored the resume tokens of the store
      * @param onPreviewEnd whoever had to wait for a download that is shown early need not any more
      */
-    public Downloads(Scratch scratch, Timers timers, SortedMap<StoreId, Token> stored, Runnable onPreviewEnd) {
+    public Downloads(
+            Scratch scratch, Clock clock, Timers timers, SortedMap<StoreId, Token> stored, Runnable onPreviewEnd) {
         this.broken = new BrokenDownloads(scratch, timers);
+        this.setback = new Setback(clock);
         this.preview = new Preview(timers, onPreviewEnd);
         stored.forEach(this::load);
     }
@@ -45,14 +49,14 @@ public final class Downloads {
     /** A commit was published. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
-            broken.evicted();
+            broken.discardAll();
         }
     }
 
     /** This database goes on under a new id: what suppliers left out because it came from the one before may be lost. */
     public void renewed() {
         tokens.clear();
-        broken.evicted();
+        broken.discardAll();
     }
 
     public KnownTokens tokens() {
@@ -61,6 +65,10 @@ public final class Downloads {
 
     public BrokenDownloads broken() {
         return broken;
+    }
+
+    public Setback setback() {
+        return setback;
     }
 
     public Preview preview() {

@@ -16,15 +16,16 @@ public final class Scratch {
     private final Storage storage;
     private final Offload offload;
     private final StagingRoom room;
+    private final StagingQuota quota;
     private final Queue<Writing> queue = new ArrayDeque<>();
     private boolean busy;
     private long areas;
 
     private record Writing(Batch batch, Consumer<@Nullable Throwable> done) {}
 
-    /** @param keptBytesMax what each link may stage in memory instead */
-    public Scratch(Storage storage, Offload offload, long keptBytesMax) {
-        this.room = StagingRoom.ofDatabase(keptBytesMax);
+    public Scratch(Storage storage, Offload offload, SyncConfig config) {
+        this.room = StagingRoom.ofDatabase(config.stagedBytesInMemoryMax());
+        this.quota = new StagingQuota(config.stagingBytesMax());
         this.storage = storage;
         this.offload = offload;
     }
@@ -36,6 +37,11 @@ public final class Scratch {
     /** What all links may stage in memory. */
     public StagingRoom room() {
         return room;
+    }
+
+    /** What all links may stage at all. */
+    public StagingQuota quota() {
+        return quota;
     }
 
     /** A number that no other stage of this process has. */

@@ -2,8 +2,8 @@ package io.ibid.core.sync.direction;
 
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ public final class SessionKey {
     private @Nullable Selection selection;
     private long commit;
     private @Nullable Fingerprint sum;
-    private List<Runnable> waiting = new ArrayList<>();
+    private List<Runnable> waiting = List.of();
 
     public SessionKey(byte[] dialler, byte[] listener) {
         this.dialler = dialler;
@@ -42,7 +42,7 @@ public final class SessionKey {
             selection = found == null ? null : selection;
         }
         List<Runnable> ready = waiting;
-        waiting = new ArrayList<>();
+        waiting = List.of();
         ready.forEach(Runnable::run);
     }
 
@@ -55,7 +55,7 @@ public final class SessionKey {
     public boolean await(Selection of, long atCommit, Runnable then) {
         boolean isUnderWay = of.equals(selection) && atCommit == commit && sum == null;
         if (isUnderWay) {
-            waiting.add(then);
+            waiting = Stream.concat(waiting.stream(), Stream.of(then)).toList();
         }
         return isUnderWay;
     }

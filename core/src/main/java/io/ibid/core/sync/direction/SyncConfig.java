@@ -13,7 +13,7 @@ import io.ibid.core.env.PeerKey;
  * @param chunkBytes in how large pieces changes are sent
  * @param creditBytes how far a supplier may be ahead of what its receiver has put away
  * @param stagedBytesInMemoryMax what one session stages in memory; the rest goes to scratch
- * @param stagingBytesMax what one session stages at all; a partner that sends more without closing its unit is cut
+ * @param stagingBytesMax what all sessions together stage at all, see {@link StagingQuota}
  * @param unitBytesMax the largest change that is written as one batch; a larger one is written in parts
  * @param tombstoneTtlHours told to partners; 0 is for ever
  */

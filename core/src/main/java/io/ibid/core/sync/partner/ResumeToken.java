@@ -71,8 +71,12 @@ public record ResumeToken(
 
     public ResumeToken {
         complete = Collections.unmodifiableSortedSet(new TreeSet<>(complete));
-        tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
-        parked = Collections.unmodifiableSortedMap(new TreeMap<>(parked));
+        tags = copy(tags);
+        parked = copy(parked);
+    }
+
+    private static <K, V> SortedMap<K, V> copy(SortedMap<K, V> map) {
+        return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 
     public byte[] encode() {

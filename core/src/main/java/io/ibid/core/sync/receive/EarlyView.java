@@ -102,7 +102,7 @@ final class EarlyView {
         application.show(ready, token(partial), isShown -> {
             if (!isShown) {
                 // Something builds on what comes later, or on the live lane.
-                lane.staging().adopt(ready);
+                lanes.takeBack(lane, ready);
                 lane.showEarly(false);
             }
             look();

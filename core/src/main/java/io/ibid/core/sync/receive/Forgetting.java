@@ -3,7 +3,9 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Documents that were evicted here and that a supplier must take for unknown again. Loop only. */
 final class Forgetting {
     private final List<DocumentKey> waiting = new ArrayList<>();
-    private final SortedMap<DocumentKey, Told> told = new TreeMap<>();
+    private Map<DocumentKey, Told> told = Collections.emptyMap();
     private long number;
 
     /**
@@ -23,6 +25,7 @@ final class Forgetting {
     /** @param commit our own, at which they were evicted, or a lesser one */
     void add(List<DocumentKey> documents, long commit) {
         waiting.addAll(documents);
+        told = told.isEmpty() ? new TreeMap<>() : told;
         // Not yet told, so no CUT can have seen it.
         documents.forEach(key -> told.merge(
                 key,

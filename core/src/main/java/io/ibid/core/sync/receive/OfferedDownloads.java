@@ -7,8 +7,9 @@ import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ final class OfferedDownloads {
 
     private final BrokenDownloads broken;
     private final OwnQueries queries;
-    private final SortedMap<Integer, Download> byNumber = new TreeMap<>();
+    private Map<Integer, Download> byNumber = Collections.emptyMap();
 
     OfferedDownloads(BrokenDownloads broken, OwnQueries queries) {
         this.broken = broken;
@@ -44,15 +45,20 @@ final class OfferedDownloads {
                     && byNumber.size() < NUMBER_MAX
                     && !complete.containsAll(download.queries())
                     && !queries.idsOf(download.queries()).isEmpty()) {
-                byNumber.put(byNumber.size() + 1, download);
+                offer(download);
             } else {
                 broken.discard(one);
             }
         }
         Message.Milestone reached = shown == null ? null : shown.reached();
         if (shown != null && reached != null && isUnharmed && byNumber.isEmpty()) {
-            byNumber.put(1, new Download(shown.queries(), List.of(), reached, shown.tags(), List.of()));
+            offer(new Download(shown.queries(), List.of(), reached, shown.tags(), List.of()));
         }
+    }
+
+    private void offer(Download download) {
+        byNumber = byNumber.isEmpty() ? new TreeMap<>() : byNumber;
+        byNumber.put(byNumber.size() + 1, download);
     }
 
     /** What RESUME says of them. */

@@ -7,30 +7,53 @@ import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The numbers that our queries have in one session, and which of them each revision of the set held. Loop only. */
+/** The numbers that our queries have in one session, and which revisions of the set held them. Loop only. */
 final class OwnQueries {
     private final boolean takesEverything;
-    private final SortedMap<QueryKey, Long> idByKey = new TreeMap<>();
-    private final SortedMap<Long, SortedMap<Long, QueryKey>> byRevision = new TreeMap<>();
-    /** Those that any of these revisions holds. */
-    private final SortedMap<QueryKey, SubscriptionQuery> queries = new TreeMap<>();
-
-    /** Those of which the partner was told where they once stood. */
-    private final SortedSet<Long> parked = new TreeSet<>();
+    /** Those of the current revision, and of earlier ones that a CUT to come may speak of. */
+    private final SortedMap<Long, Own> byId = new TreeMap<>();
 
     private long revision;
     private long lastId;
 
+    /** One query, from the revision that added it up to the one that removed it. */
+    private static final class Own {
+        final long id;
+        final QueryKey key;
+        /** Null: everything. */
+        final @Nullable SubscriptionQuery query;
+
+        final long from;
+        /** The partner was told where it once stood. */
+        final boolean wasParked;
+
+        long until = Long.MAX_VALUE;
+
+        Own(long id, QueryKey key, @Nullable SubscriptionQuery query, long from, boolean wasParked) {
+            this.id = id;
+            this.key = key;
+            this.query = query;
+            this.from = from;
+            this.wasParked = wasParked;
+        }
+
+        boolean isWanted() {
+            return until == Long.MAX_VALUE;
+        }
+
+        boolean isIn(long revision) {
+            return from <= revision && revision < until;
+        }
+    }
+
     OwnQueries(boolean takesEverything) {
         this.takesEverything = takesEverything;
-        byRevision.put(0L, new TreeMap<>());
     }
 
     long revision() {
@@ -49,68 +72,71 @@ final class OwnQueries {
 
     /** The message that brings the partner from the set before to this one; says where the token stands with what is new. */
     Message.Subs update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
-        SortedSet<QueryKey> now = keys(wanted);
-        wanted.forEach(query -> queries.put(QueryKey.of(query), query));
+        SortedMap<QueryKey, @Nullable SubscriptionQuery> missing = new TreeMap<>();
+        wanted.forEach(query -> missing.put(QueryKey.of(query), query));
+        if (takesEverything) {
+            missing.put(QueryKey.EVERYTHING, null);
+        }
+        long next = revision + 1;
         List<Long> removed = new ArrayList<>();
-        for (QueryKey key : List.copyOf(idByKey.keySet())) {
-            if (!now.contains(key)) {
-                removed.add(idByKey.get(key));
-                idByKey.remove(key);
+        for (Own own : wanted()) {
+            if (missing.containsKey(own.key)) {
+                missing.remove(own.key);
+            } else {
+                own.until = next;
+                removed.add(own.id);
             }
         }
         List<Message.Query> added = new ArrayList<>();
-        for (QueryKey key : now) {
-            if (!idByKey.containsKey(key)) {
-                added.add(query(key, token));
-            }
-        }
+        missing.forEach((key, query) -> added.add(add(key, query, next, token)));
         if (revision == 0 || !added.isEmpty() || !removed.isEmpty()) {
-            revision++;
-            SortedMap<Long, QueryKey> held = new TreeMap<>();
-            idByKey.forEach((key, id) -> held.put(id, key));
-            byRevision.put(revision, held);
+            revision = next;
         }
         return new Message.Subs(revision, added, removed);
     }
 
-    private Message.Query query(QueryKey key, @Nullable ResumeToken token) {
+    private Message.Query add(QueryKey key, @Nullable SubscriptionQuery query, long from, @Nullable ResumeToken token) {
         long id = key.isEverything() ? Message.Query.EVERYTHING : ++lastId;
-        idByKey.put(key, id);
         ResumeToken.Mark mark = token == null ? null : token.parked().get(key);
-        if (mark == null) {
-            return new Message.Query(id, key.text(), key.arguments(), Message.Place.NONE);
-        }
-        parked.add(id);
+        byId.put(id, new Own(id, key, query, from, mark != null));
         return new Message.Query(
-                id, key.text(), key.arguments(), new Message.Place(mark.commit(), mark.chain(), mark.tag()));
+                id,
+                key.text(),
+                key.arguments(),
+                mark == null ? Message.Place.NONE : new Message.Place(mark.commit(), mark.chain(), mark.tag()));
+    }
+
+    private List<Own> wanted() {
+        return byId.values().stream().filter(Own::isWanted).toList();
     }
 
     /** The numbers of those of the queries that are wanted. */
-    List<Long> idsOf(Collection<QueryKey> keys) {
-        List<Long> ids = new ArrayList<>();
-        for (QueryKey key : keys) {
-            Long id = idByKey.get(key);
-            if (id != null) {
-                ids.add(id);
-            }
-        }
-        return ids;
+    List<Long> idsOf(SortedSet<QueryKey> keys) {
+        return wanted().stream()
+                .filter(own -> keys.contains(own.key))
+                .map(own -> own.id)
+                .toList();
     }
 
     /** Those of the numbered queries that are wanted. */
     SortedSet<QueryKey> keysOf(Collection<Long> ids) {
         SortedSet<QueryKey> keys = new TreeSet<>();
-        idByKey.forEach((key, id) -> {
-            if (ids.contains(id)) {
-                keys.add(key);
-            }
-        });
+        ids.stream().filter(this::has).forEach(id -> keys.add(own(id).key));
         return keys;
+    }
+
+    private Own own(long id) {
+        Own own = byId.get(id);
+        if (own == null) {
+            throw new AssertionError("no query " + id);
+        }
+        return own;
     }
 
     /** Whether the number is of a query that is wanted. */
     boolean has(long id) {
-        return idByKey.containsValue(id);
+        Own own = byId.get(id);
+        return own != null && own.isWanted();
     }
 
     /** Whether the number ever was. */
@@ -120,18 +146,14 @@ final class OwnQueries {
 
     /** Whether it was complete once, before it was cancelled and wanted again. */
     boolean wasParked(long id) {
-        return parked.contains(id);
+        Own own = byId.get(id);
+        return own != null && own.wasParked;
     }
 
     /** The wanted query of this number; null: everything. */
     @Nullable
     SubscriptionQuery query(long id) {
-        for (Map.Entry<QueryKey, Long> entry : idByKey.entrySet()) {
-            if (entry.getValue() == id) {
-                return queries.get(entry.getKey());
-            }
-        }
-        throw new AssertionError("no query " + id);
+        return own(id).query;
     }
 
     /**
@@ -140,21 +162,26 @@ final class OwnQueries {
      * @param but the numbers of some that do not count
      */
     SortedSet<QueryKey> of(long someRevision, SortedSet<Long> but) {
-        SortedMap<Long, QueryKey> held = new TreeMap<>(byRevision.getOrDefault(someRevision, new TreeMap<>()));
-        held.keySet().removeAll(but);
-        return new TreeSet<>(held.values());
+        SortedSet<QueryKey> keys = new TreeSet<>();
+        byId.values().stream()
+                .filter(own -> own.isIn(someRevision) && !but.contains(own.id))
+                .forEach(own -> keys.add(own.key));
+        return keys;
     }
 
     /** Our queries on a collection that a CUT to come may speak of, removed ones included. */
     List<SubscriptionQuery> on(String collection) {
-        return queries.values().stream()
-                .filter(query -> query.collection().equals(collection))
-                .toList();
+        List<SubscriptionQuery> queries = new ArrayList<>();
+        for (Own own : byId.values()) {
+            if (own.query != null && own.query.collection().equals(collection)) {
+                queries.add(own.query);
+            }
+        }
+        return queries;
     }
 
     /** The supplier will not name an older one again. */
     void forgetRevisionsBefore(long someRevision) {
-        byRevision.headMap(someRevision).clear();
-        queries.keySet().removeIf(key -> byRevision.values().stream().noneMatch(held -> held.containsValue(key)));
+        byId.values().removeIf(own -> own.until <= someRevision);
     }
 }

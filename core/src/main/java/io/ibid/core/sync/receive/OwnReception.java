@@ -11,19 +11,29 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What this database takes from its partners besides the documents that it holds: those that its own subscriptions select, and as a
  * server everything. Nobody can push what was not asked for. Immutable.
  */
 final class OwnReception implements Reception {
+    private final Predicate<DocumentKey> mayWrite;
     private final boolean takesEverything;
     private final boolean hasEverything;
     private final TreeSet<String> settled = new TreeSet<>();
     private final TreeMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
-    /** @param complete by some supplier */
-    OwnReception(boolean takesEverything, List<SubscriptionQuery> wanted, SortedSet<QueryKey> complete) {
+    /**
+     * @param mayWrite what the supplier may change
+     * @param complete by some supplier
+     */
+    OwnReception(
+            Predicate<DocumentKey> mayWrite,
+            boolean takesEverything,
+            List<SubscriptionQuery> wanted,
+            SortedSet<QueryKey> complete) {
+        this.mayWrite = mayWrite;
         this.takesEverything = takesEverything;
         this.hasEverything = complete.contains(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : wanted) {
@@ -33,6 +43,11 @@ final class OwnReception implements Reception {
             queries.computeIfAbsent(query.collection(), name -> new ArrayList<>())
                     .add(query);
         }
+    }
+
+    @Override
+    public boolean admits(DocumentKey key) {
+        return mayWrite.test(key);
     }
 
     @Override

@@ -12,17 +12,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes on one lane: which queries it is for, what has come since its last CUT, how far the supplier is with it, and how much more may
- * come. Loop only.
+ * What comes on one lane until a CUT ends it: which queries it is for, what has come, and how far the supplier is with it. Loop only.
  */
 final class ReceiveLane {
     private final Staging staging;
     private final CreditWindow credit;
-    private final SortedSet<Long> queries = new TreeSet<>();
-    private final List<Message.Wanted> needed = new ArrayList<>();
+    private SortedSet<Long> queries = Collections.emptySortedSet();
+    private List<Message.Wanted> needed = List.of();
     private Message.@Nullable Milestone reached;
     private SortedMap<String, Long> tags = Message.NO_TAGS;
-    private boolean isOpen;
     private boolean isWanted = true;
     private boolean isResumable = true;
     private boolean showsEarly;
@@ -36,26 +34,19 @@ final class ReceiveLane {
         return staging;
     }
 
-    CreditWindow credit() {
-        return credit;
-    }
-
-    boolean isOpen() {
-        return isOpen;
-    }
-
     /** The queries that its next CUT completes, by their numbers. */
     SortedSet<Long> queries() {
-        return Collections.unmodifiableSortedSet(queries);
+        return queries;
     }
 
     /** Opens it, or adds queries to it, which sends it back. */
     void open(Message.ResumeOk ok) {
-        isOpen = true;
         isWanted = true;
         reach(null);
-        queries.addAll(ok.queries());
-        queries.addAll(ok.returning());
+        SortedSet<Long> more = new TreeSet<>(queries);
+        more.addAll(ok.queries());
+        more.addAll(ok.returning());
+        queries = more.isEmpty() ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(more);
     }
 
     /** Goes on with a download of an earlier session. */
@@ -63,7 +54,7 @@ final class ReceiveLane {
         staging.adopt(download.staged());
         reach(download.reached());
         tags = download.tags();
-        needed.addAll(download.needed());
+        needed = List.copyOf(download.needed());
     }
 
     /** Nobody wants anything of it any more. Its CUT will come all the same. */
@@ -108,7 +99,7 @@ final class ReceiveLane {
 
     /** Whether what it brings is shown as it comes. */
     boolean showsEarly() {
-        return isOpen && isWanted && showsEarly && needed.isEmpty();
+        return isWanted && showsEarly && needed.isEmpty();
     }
 
     void showEarly(boolean does) {
@@ -124,9 +115,7 @@ final class ReceiveLane {
     @Nullable
     Download leave(SortedSet<QueryKey> keys) {
         Message.Milestone place = reached();
-        return !isOpen || place == null || keys.isEmpty()
-                ? null
-                : new Download(keys, staging.take(), place, tags, List.copyOf(needed));
+        return place == null || keys.isEmpty() ? null : new Download(keys, staging.take(), place, tags, needed);
     }
 
     /**
@@ -137,14 +126,11 @@ final class ReceiveLane {
      */
     Download close(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> filter) {
         Message.Milestone end = new Message.Milestone(cut.commit(), null, cut.commit(), cut.chain());
-        Download whole = new Download(keys, staging.take(), end, filter, new ArrayList<>());
-        boolean isLost = !isResumable;
-        isOpen = false;
-        isResumable = true;
-        showsEarly = false;
-        reach(null);
-        queries.clear();
-        needed.clear();
-        return isLost ? new Download(new TreeSet<>(), whole.staged(), end, filter, whole.needed()) : whole;
+        return new Download(
+                isResumable ? keys : Collections.emptySortedSet(),
+                new ArrayList<>(staging.take()),
+                end,
+                filter,
+                new ArrayList<>());
     }
 }

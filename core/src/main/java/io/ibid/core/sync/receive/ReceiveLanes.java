@@ -1,7 +1,9 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.direction.CreditWindow;
 import io.ibid.core.sync.direction.Scratch;
+import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
@@ -11,8 +13,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * All that a supplier has sent and that is not applied yet: on the live lane and on each backfill what has come since its last CUT, and the
@@ -22,38 +24,45 @@ final class ReceiveLanes {
     private static final int LIVE = 0;
 
     private final OwnQueries own;
-    private final Supplier<ReceiveLane> lanes;
-    /** By number; they stay when they are closed, because credit counts for the whole session. */
+    private final Function<CreditWindow, ReceiveLane> lanes;
+    /** The open ones, by number. */
     private final SortedMap<Integer, ReceiveLane> byNumber = new TreeMap<>();
+    /** By number too, but it counts for the whole session. */
+    private final ByLane<CreditWindow> credits = new ByLane<>();
 
-    private final List<Segment> unit = new ArrayList<>();
+    private final long creditBytes;
+
+    private List<Segment> unit = List.of();
     /** The backfills that are a part of the unit. */
-    private final List<Download> closed = new ArrayList<>();
+    private List<Download> closed = List.of();
 
-    ReceiveLanes(OwnQueries own, Supplier<ReceiveLane> lanes) {
+    ReceiveLanes(OwnQueries own, long creditBytes, Function<CreditWindow, ReceiveLane> lanes) {
         this.own = own;
+        this.creditBytes = creditBytes;
         this.lanes = lanes;
     }
 
     ReceiveLane open(Message.ResumeOk ok) {
-        ReceiveLane lane = byNumber.computeIfAbsent(ok.lane(), number -> lanes.get());
+        ReceiveLane lane = byNumber.computeIfAbsent(
+                ok.lane(), number -> lanes.apply(credits.get(number, any -> new CreditWindow(creditBytes))));
         lane.open(ok);
         return lane;
     }
 
     /** The supplier has opened its lanes. */
     boolean isOpen() {
-        return find(LIVE) != null;
+        return byNumber.containsKey(LIVE);
     }
 
-    private @Nullable ReceiveLane find(int number) {
-        ReceiveLane lane = byNumber.get(number);
-        return lane != null && lane.isOpen() ? lane : null;
+    /** How many bytes the supplier may send on the lane in all, when that is worth a message now; else 0. */
+    long toGrant(int number) {
+        CreditWindow credit = credits.find(number);
+        return credit == null ? 0 : credit.toGrant();
     }
 
     /** The lane that a message speaks of. */
     ReceiveLane get(int number, String message) {
-        ReceiveLane lane = find(number);
+        ReceiveLane lane = byNumber.get(number);
         if (lane == null) {
             throw new ProtocolException(message + " on lane " + number + ", which is not open");
         }
@@ -66,9 +75,11 @@ final class ReceiveLanes {
 
     /** The open lanes but the live one. */
     List<ReceiveLane> backfills() {
-        return byNumber.tailMap(LIVE + 1).values().stream()
-                .filter(ReceiveLane::isOpen)
-                .toList();
+        return List.copyOf(byNumber.tailMap(LIVE + 1).values());
+    }
+
+    boolean isDownloading() {
+        return byNumber.size() > 1;
     }
 
     /** The queries of open backfills: a CUT of the live lane alone says nothing of them. */
@@ -85,10 +96,10 @@ final class ReceiveLanes {
                 .forEach(ReceiveLane::abandon);
     }
 
-    /** Documents were evicted here: what suppliers take to be here may not be. */
-    void evicted() {
+    /** Another session cannot go on with what is here: documents were evicted that the supplier takes to be here, or some of it was lost. */
+    void mustBeginAgain() {
         backfills().forEach(ReceiveLane::mustBeginAgain);
-        closed.clear();
+        closed = List.of();
     }
 
     /**
@@ -98,16 +109,30 @@ final class ReceiveLanes {
      * @return what came on the backfill
      */
     List<Segment> close(Message.Cut cut, SortedMap<String, Long> filter) {
+        unit = new ArrayList<>(unit);
         List<Segment> backfill = List.of();
         if (cut.backfillLane() != LIVE) {
             ReceiveLane lane = get(cut.backfillLane(), "CUT");
             Download whole = lane.close(own.keysOf(lane.queries()), cut, filter);
-            closed.add(whole);
+            closed = Stream.concat(closed.stream(), Stream.of(whole)).toList();
+            byNumber.remove(cut.backfillLane());
             backfill = whole.staged();
         }
         unit.addAll(backfill);
         unit.addAll(get(LIVE, "CUT").staging().take());
         return backfill;
+    }
+
+    /** What could not be shown early waits for the CUT of its lane, which may have come meanwhile. */
+    void takeBack(ReceiveLane lane, List<Segment> segments) {
+        if (byNumber.containsValue(lane)) {
+            lane.staging().adopt(segments);
+        } else {
+            unit.addAll(0, segments);
+            if (!closed.isEmpty()) {
+                closed.getLast().staged().addAll(0, segments);
+            }
+        }
     }
 
     /** These documents of the unit come again: what is here of them does not count. */
@@ -126,8 +151,8 @@ final class ReceiveLanes {
     /** The unit was applied, or is of no use. */
     void discardUnit(Scratch scratch) {
         unit.forEach(segment -> segment.discard(scratch));
-        unit.clear();
-        closed.clear();
+        unit = List.of();
+        closed = List.of();
     }
 
     /**
@@ -157,12 +182,5 @@ final class ReceiveLanes {
         List<Segment> all = new ArrayList<>(unit);
         byNumber.values().forEach(lane -> all.addAll(lane.staging().seal()));
         return all;
-    }
-
-    long bytes() {
-        return unit.stream().mapToLong(Segment::bytes).sum()
-                + byNumber.values().stream()
-                        .mapToLong(lane -> lane.staging().bytes())
-                        .sum();
     }
 }

@@ -20,8 +20,10 @@ import io.ibid.core.sync.wire.Reconciling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,14 +50,14 @@ final class ReceiveReconciliation {
     private final Conversation session;
     private final OwnQueries queries;
     private final SessionKey key;
-    private final Queue<Long> waiting = new ArrayDeque<>();
+    private final Queue<Long> waiting = new ArrayDeque<>(1);
     private @Nullable Run run;
     private long theirDocuments;
     /** Collections of which the supplier has forgotten deletions; null: maybe of all. */
-    private @Nullable SortedSet<String> forgetful = new TreeSet<>();
+    private @Nullable Set<String> forgetful = Collections.emptySet();
 
     /** Complete queries that are compared again, and what follows when the last one was. */
-    private final SortedSet<Long> compared = new TreeSet<>();
+    private Set<Long> compared = Collections.emptySet();
 
     private Runnable whenCompared = () -> {};
     private boolean closed;
@@ -95,12 +97,14 @@ final class ReceiveReconciliation {
         if (collections.isEmpty()) {
             forgetful = null;
         } else if (forgetful != null) {
-            forgetful.addAll(collections);
+            Set<String> more = new TreeSet<>(forgetful);
+            more.addAll(collections);
+            forgetful = more;
         }
     }
 
     private boolean offersSurplus(long query, Selection selection) {
-        SortedSet<String> some = forgetful;
+        Set<String> some = forgetful;
         return queries.wasParked(query)
                 || some == null
                 || selection.collections().stream().anyMatch(name -> some.contains(name));
@@ -115,7 +119,7 @@ final class ReceiveReconciliation {
 
     /** Compares these complete queries once more. They go on meanwhile, CUTs included. */
     void compare(List<Long> complete, Runnable then) {
-        compared.addAll(complete);
+        compared = new TreeSet<>(complete);
         whenCompared = then;
         waiting.addAll(complete);
         next();

@@ -1,9 +1,9 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * One direction of a session, seen from the end that wants the changes. It says what it wants and where it stands, stages what comes,
@@ -30,8 +29,6 @@ import org.slf4j.Logger;
  * a unit or all of it, and after any failure the token is exactly what the data is.
  */
 public final class ReceiveSide {
-    private static final Logger log = Logs.of(ReceiveSide.class);
-
     private static final int FORGET_DOCUMENTS_MAX = 10_000;
 
     private final DirectionHost host;
@@ -43,11 +40,11 @@ public final class ReceiveSide {
     private final Forgetting forgetting = new Forgetting();
     private final TokenKeeping tokens;
 
-    private boolean isFullTold;
     private boolean resuming;
     private boolean resumed;
     private boolean closed;
     private final UnitApplication application;
+    private final Granting granting;
     private final EarlyView early;
     private final OfferedDownloads offered;
     private final HeldReply held;
@@ -61,9 +58,10 @@ public final class ReceiveSide {
         this.queries = new OwnQueries(host.config().isServer());
         this.tokens = new TokenKeeping(host, partner);
         this.room = host.scratch().room().ofLink();
-        this.lanes = new ReceiveLanes(queries, this::lane);
+        this.lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::lane);
         this.application =
                 new UnitApplication(host, session, partner, lanes, queries, forgetting, tokens, this::applied);
+        this.granting = new Granting(host, session, partner, lanes, application);
         this.offered = new OfferedDownloads(host.downloads().broken(), queries);
         this.early = new EarlyView(host, partner, lanes, queries, tokens, application);
         this.reconciliation = new ReceiveReconciliation(host, session, queries, key);
@@ -72,10 +70,10 @@ public final class ReceiveSide {
                 host, session, tokens, reconciliation, this::complete, () -> !lanes.isOpen() || application.isBusy());
     }
 
-    private ReceiveLane lane() {
+    private ReceiveLane lane(CreditWindow credit) {
         return new ReceiveLane(
-                new Staging(host.scratch(), room, () -> session.event(this::settled), this::scratchFailed),
-                new CreditWindow(host.config().creditBytes()));
+                new Staging(host.scratch(), room, credit, () -> session.event(this::settled), this::scratchFailed),
+                credit);
     }
 
     // ---- beginning
@@ -202,14 +200,8 @@ public final class ReceiveSide {
         ReceiveLane lane = lanes.get(chunk.lane(), "CHUNK");
         tokens.filtered(chunk.tags());
         lane.take(host.ablation().has(Ablation.Switch.LAZYLOST) ? withoutDigests(chunk) : chunk, tokens.tags());
-        if (chunk.lane() == 0 && lane.staging().bytes() > host.config().stagingBytesMax()) {
-            throw new ProtocolException(
-                    FaultCode.LIMIT,
-                    "a unit of more than " + host.config().stagingBytesMax()
-                            + " bytes (staging_bytes_max) cannot be staged");
-        }
         early.look();
-        grant();
+        granting.look();
     }
 
     /** What the design does not do: takes word of a change for the change. */
@@ -219,30 +211,6 @@ public final class ReceiveSide {
                 .toList();
         return new Message.Chunk(
                 chunk.lane(), chunk.sequence(), chunk.readAt(), chunk.tags(), chunk.length(), entries, chunk.reached());
-    }
-
-    private boolean isFull() {
-        return lanes.bytes() > host.config().stagingBytesMax();
-    }
-
-    /** Lets more come, the more is put away; on backfills only while there is room at all. */
-    private void grant() {
-        boolean isFull = isFull();
-        if (isFull && !isFullTold) {
-            isFullTold = true;
-            log.warn(
-                    "a download from {} waits: {} bytes are staged already, the most that staging_bytes_max allows",
-                    partner.peerKey(),
-                    lanes.bytes());
-        }
-        lanes.byNumber().forEach((number, lane) -> {
-            if (number == 0 || !isFull) {
-                long total = lane.credit().toGrant(lane.staging().putAway());
-                if (total > 0) {
-                    session.send(new Message.Credit(number, total));
-                }
-            }
-        });
     }
 
     public void on(Message.Cut cut) {
@@ -274,7 +242,7 @@ public final class ReceiveSide {
     /** Something was put away: a CUT that waited for it can be applied, and there is room for more. */
     private void settled() {
         if (!closed) {
-            grant();
+            granting.look();
             application.settled();
             early.look();
             held.settled();
@@ -300,7 +268,7 @@ public final class ReceiveSide {
         if (!evicted.isEmpty()) {
             forgetting.add(evicted, commit.id());
             tokens.evicted();
-            lanes.evicted();
+            lanes.mustBeginAgain();
             forget();
         }
     }
@@ -315,8 +283,11 @@ public final class ReceiveSide {
 
     private void scratchFailed(Throwable failure) {
         if (!closed) {
-            session.event(() ->
-                    session.fail(FaultCode.BUSY, "the scratch storage cannot be written: " + failure.getMessage()));
+            lanes.mustBeginAgain();
+            session.event(() -> session.fail(
+                    FaultCode.BUSY,
+                    "the scratch storage cannot be written: " + failure.getMessage(),
+                    host.downloads().setback().nextWaitMs()));
         }
     }
 
@@ -330,6 +301,7 @@ public final class ReceiveSide {
         held.close();
         reconciliation.close();
         comparison.close();
+        granting.close();
         lanes.leave(application.isApplying()).forEach(this::leave);
         offered.unanswered().forEach(this::leave);
         host.downloads().preview().left(partner.storeId());
@@ -338,6 +310,7 @@ public final class ReceiveSide {
     }
 
     private void applied() {
+        granting.applied();
         early.applied();
     }
 
@@ -356,6 +329,11 @@ public final class ReceiveSide {
     /** Documents that the partner brought after something that depends on them, in this session. */
     public long causalGaps() {
         return application.causalGaps();
+    }
+
+    /** What was not taken of what the partner has sent in this session. */
+    public Refusals refusals() {
+        return application.refusals();
     }
 
     /** Milliseconds since 1970 when the last unit with content was applied in this session; 0 for never. */

@@ -53,10 +53,6 @@ final class Segment {
         this.room = room;
     }
 
-    boolean isEmpty() {
-        return kept.isEmpty() && spilled == 0;
-    }
-
     long bytes() {
         return bytes;
     }
@@ -127,6 +123,7 @@ final class Segment {
     /** Nobody needs it any more. */
     void discard(Scratch scratch) {
         room.giveBack(keptBytes);
+        scratch.quota().giveBack(bytes);
         for (long from = 0; from < spilled; from += REMOVALS_PER_BATCH) {
             Batch batch = new Batch();
             for (long i = from; i < Math.min(spilled, from + REMOVALS_PER_BATCH); i++) {

@@ -9,10 +9,10 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.partner.Access;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -20,15 +20,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit that one CUT closed, for the holder of the writer turn: the staged segments without the documents that will come again, and
- * without what the partner may not change. Immutable; everything that the loop may change meanwhile was copied.
+ * The unit that one CUT closed, for the holder of the writer turn: the staged segments without the documents that will come again.
+ * Immutable; everything that the loop may change meanwhile was copied.
  */
 final class StagedUnit implements IncomingUnit {
-    private static final int BEHIND_MAX = 10_000;
-
     private final Storage scratch;
     private final Partner partner;
-    private final Access access;
     private final Reception reception;
     private final List<Segment> segments;
     private final SortedMap<DocumentKey, Long> forgotten;
@@ -42,7 +39,6 @@ final class StagedUnit implements IncomingUnit {
     StagedUnit(
             Storage scratch,
             Partner partner,
-            Access access,
             Reception reception,
             List<Segment> segments,
             SortedMap<DocumentKey, Long> forgotten,
@@ -50,7 +46,6 @@ final class StagedUnit implements IncomingUnit {
             List<SidePut> sidePuts) {
         this.scratch = scratch;
         this.partner = partner;
-        this.access = access;
         this.reception = reception;
         this.segments = List.copyOf(segments);
         this.forgotten = Collections.unmodifiableSortedMap(new TreeMap<>(forgotten));
@@ -88,26 +83,27 @@ final class StagedUnit implements IncomingUnit {
      * behind on; they are collected here.
      */
     Proposal decide(Head head, Discoveries found) {
-        Proposal proposal = head.unit(this);
-        List<Message.Wanted> behind = found.behind;
+        Proposal proposal = head.unit(this, found.refusals);
         if (proposal instanceof Change.Unit unit) {
             found.late = unit.late();
-        }
-        if (proposal instanceof Change change && !change.makesCommit()) {
-            try (Deltas deltas = open()) {
-                for (Staged staged = deltas.next(); staged != null; staged = deltas.next()) {
-                    if (!head.vv(staged.key()).isAtMost(staged.delta().vv()) && behind.size() < BEHIND_MAX) {
-                        behind.add(
-                                new Message.Wanted(staged.key(), staged.delta().vv()));
-                    }
-                }
-            }
-            if (!behind.isEmpty()) {
-                return head.owe(
-                        supplier(), behind.stream().map(Message.Wanted::key).toList());
+            if (!unit.makesCommit()) {
+                collect(unit.behind(), found.behind);
             }
         }
         return proposal;
+    }
+
+    private void collect(BitSet positions, List<Message.Wanted> behind) {
+        try (Deltas deltas = open()) {
+            int position = 0;
+            for (Staged staged = deltas.next();
+                    staged != null && behind.size() < Change.Unit.ECHOES_MAX;
+                    staged = deltas.next(), position++) {
+                if (positions.get(position)) {
+                    behind.add(new Message.Wanted(staged.key(), staged.delta().vv()));
+                }
+            }
+        }
     }
 
     /** Ablation HALFUNIT: every other entry, without the token. */
@@ -150,7 +146,7 @@ final class StagedUnit implements IncomingUnit {
                     if (at < segments.size()) {
                         opened.add(segments.get(at).walk(scratch));
                     }
-                } else if (access.mayWrite(partner, staged.key())) {
+                } else {
                     skipped = skipsHalf && !skipped;
                     if (!skipped) {
                         return staged;

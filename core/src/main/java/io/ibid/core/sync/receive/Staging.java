@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.direction.CreditWindow;
 import io.ibid.core.sync.direction.Scratch;
 import io.ibid.core.sync.direction.StagingRoom;
 import io.ibid.core.sync.wire.Message;
@@ -19,15 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class Staging {
     private final Scratch scratch;
     private final StagingRoom room;
+    private final CreditWindow credit;
     private final Runnable onProgress;
     private final Consumer<Throwable> onFailure;
     private final List<Segment> sealed = new ArrayList<>();
-    private Segment open;
-    private Batch spilling = new Batch();
+    /** What the next entry goes to; null while there is nothing in it. */
+    private @Nullable Segment open;
+    /** What waits for the write before it. */
+    private @Nullable Batch spilling;
+
     private long spillingStreamBytes;
     private long writesBegun;
     private long writesDone;
-    private long putAway;
     private long readAt;
     private Message.@Nullable Milestone reached;
     private long sealedBytes;
@@ -37,12 +41,17 @@ final class Staging {
      * @param onProgress more bytes were put away, or a sealed segment has settled
      * @param onFailure scratch cannot be written
      */
-    Staging(Scratch scratch, StagingRoom room, Runnable onProgress, Consumer<Throwable> onFailure) {
+    Staging(
+            Scratch scratch,
+            StagingRoom room,
+            CreditWindow credit,
+            Runnable onProgress,
+            Consumer<Throwable> onFailure) {
         this.scratch = scratch;
         this.room = room;
+        this.credit = credit;
         this.onProgress = onProgress;
         this.onFailure = onFailure;
-        this.open = new Segment(scratch.newArea(), room);
     }
 
     /**
@@ -64,28 +73,32 @@ final class Staging {
 
     void add(DocumentKey key, Delta delta) {
         byte[] bytes = DeltaCodec.encode(delta);
-        if (!open.keep(key, bytes)) {
-            Segment.KeyValue entry = open.spill(key, bytes);
-            spilling.put(entry.key(), entry.value());
+        scratch.quota().take(bytes.length);
+        Segment segment = open == null ? new Segment(scratch.newArea(), room) : open;
+        open = segment;
+        if (!segment.keep(key, bytes)) {
+            Segment.KeyValue entry = segment.spill(key, bytes);
+            Batch batch = spilling == null ? new Batch() : spilling;
+            spilling = batch;
+            batch.put(entry.key(), entry.value());
         }
     }
 
     /** The entries of one frame have been added, which took so many bytes of the lane's stream. */
     void endFrame(int streamBytes) {
-        if (spilling.isEmpty()) {
-            putAway += streamBytes;
+        if (spilling == null) {
+            credit.putAway(streamBytes);
             return;
         }
         spillingStreamBytes += streamBytes;
         if (writesBegun == writesDone) {
-            spill();
+            spill(spilling);
         }
     }
 
-    private void spill() {
-        Batch batch = spilling;
+    private void spill(Batch batch) {
         long streamBytes = spillingStreamBytes;
-        spilling = new Batch();
+        spilling = null;
         spillingStreamBytes = 0;
         writesBegun++;
         scratch.write(batch, failure -> {
@@ -94,34 +107,30 @@ final class Staging {
                 onFailure.accept(failure);
                 return;
             }
-            putAway += streamBytes;
+            credit.putAway(streamBytes);
             if (closed) {
                 return;
             }
-            if (!spilling.isEmpty()) {
-                spill();
+            if (spilling != null) {
+                spill(spilling);
             }
             onProgress.run();
         });
     }
 
-    /** Bytes of the stream that are where they stay. */
-    long putAway() {
-        return putAway;
-    }
-
     long bytes() {
-        return open.bytes() + sealedBytes;
+        return (open == null ? 0 : open.bytes()) + sealedBytes;
     }
 
     /** All that is staged; what comes later is not among it. */
     List<Segment> seal() {
-        if (!open.isEmpty()) {
-            long write = writesBegun + (spilling.isEmpty() ? 0 : 1);
-            open.seal(readAt, reached, () -> writesDone >= write);
-            sealed.add(open);
-            sealedBytes += open.bytes();
-            open = new Segment(scratch.newArea(), room);
+        Segment segment = open;
+        if (segment != null) {
+            long write = writesBegun + (spilling == null ? 0 : 1);
+            segment.seal(readAt, reached, () -> writesDone >= write);
+            sealed.add(segment);
+            sealedBytes += segment.bytes();
+            open = null;
         }
         return List.copyOf(sealed);
     }
@@ -129,8 +138,8 @@ final class Staging {
     /** Hands over all that is staged. */
     List<Segment> take() {
         List<Segment> taken = seal();
-        if (!spilling.isEmpty()) {
-            spill();
+        if (spilling != null) {
+            spill(spilling);
         }
         sealed.clear();
         sealedBytes = 0;

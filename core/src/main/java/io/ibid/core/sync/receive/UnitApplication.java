@@ -1,10 +1,12 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.direction.Conversation;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * What a CUT asks for: all that is staged becomes one commit, with the token that says where we stand then, and the supplier gets its
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * documents are dropped from the stage and come again before the next CUT. Loop only.
  */
 final class UnitApplication {
+    private static final Logger log = Logs.of(UnitApplication.class);
+
     private final DirectionHost host;
     private final Conversation session;
     private final Partner partner;
@@ -42,6 +47,7 @@ final class UnitApplication {
     private Message.@Nullable Cut cut;
     private long lastContentWallMs;
     private long causalGaps;
+    private final Refusals refusals = new Refusals();
 
     /** @param onAnswer a unit was applied */
     UnitApplication(
@@ -118,7 +124,7 @@ final class UnitApplication {
         if (segments.isEmpty()) {
             // Everything before was acknowledged as durable, and this adds nothing.
             tokens.postponed(next);
-            answer(closing, false);
+            applied(closing, false);
             return;
         }
         StagedUnit unit = unit(segments, closing.forgetSeen(), List.of(tokens.put(next)));
@@ -128,6 +134,7 @@ final class UnitApplication {
         host.writer().submit(head -> tokens.isValidFor(head) ? unit.decide(head, found) : Change.NOTHING, decided -> {
             applying = false;
             causalGaps += decided instanceof Decided.Committed ? found.late : 0;
+            count(decided, found.refusals);
             if (closed) {
                 lanes.discardUnit(host.scratch());
                 if (decided instanceof Decided.Committed) {
@@ -142,6 +149,21 @@ final class UnitApplication {
         });
     }
 
+    /** Counts what was not taken, and for the first of its kind in this session says so where people look. */
+    private void count(Decided decided, Refusals found) {
+        if (decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo) {
+            found.examples().forEach((reason, key) -> {
+                if (refusals.count(reason) == 0) {
+                    String what = "a change of document " + key.id() + " in " + key.collection()
+                            + " is not taken, and others like it: " + reason.text();
+                    log.warn("{}: {}", partner.peerKey(), what);
+                    host.blamed(partner, what);
+                }
+            });
+            refusals.add(found);
+        }
+    }
+
     /** The token once the unit of this CUT is applied. */
     private ResumeToken next(Message.Cut closing) {
         try (Published published = host.published()) {
@@ -151,11 +173,12 @@ final class UnitApplication {
     }
 
     private StagedUnit unit(List<Segment> segments, long forgetSeen, List<SidePut> sidePuts) {
+        Access access = host.ablation().has(Ablation.Switch.NOWRITE) ? Access.ALL : host.access();
         return new StagedUnit(
                 host.scratch().storage(),
                 partner,
-                host.ablation().has(Ablation.Switch.NOWRITE) ? Access.ALL : host.access(),
                 new OwnReception(
+                        key -> access.mayWrite(partner, key),
                         host.config().isServer(),
                         host.wantedOf(partner),
                         host.downloads().tokens().complete()),
@@ -169,6 +192,7 @@ final class UnitApplication {
         switch (decided) {
             case Decided.Committed committed -> {
                 lastContentWallMs = host.env().clock().wallMs();
+                host.downloads().setback().isOver();
                 tokens.stored(next);
                 applied(closing, false);
             }
@@ -185,16 +209,13 @@ final class UnitApplication {
                 session.fail(
                         FaultCode.BUSY,
                         "the unit up to commit " + closing.commit() + " cannot be applied: "
-                                + failed.cause().getMessage());
+                                + failed.cause().getMessage(),
+                        host.downloads().setback().nextWaitMs());
         }
     }
 
     private void applied(Message.Cut closing, boolean wasAllKnown) {
         lanes.discardUnit(host.scratch());
-        answer(closing, wasAllKnown);
-    }
-
-    private void answer(Message.Cut closing, boolean wasAllKnown) {
         cut = null;
         forgetting.seen(closing.forgetSeen());
         queries.forgetRevisionsBefore(closing.revision());
@@ -246,10 +267,12 @@ final class UnitApplication {
     void show(List<Segment> segments, @Nullable ResumeToken place, Consumer<Boolean> done) {
         StagedUnit unit = unit(segments, 0, place == null ? List.of() : List.of(tokens.put(place)));
         applying = true;
-        host.writer().submit(head -> head.unit(unit), decided -> {
+        Refusals found = new Refusals();
+        host.writer().submit(head -> head.unit(unit, found), decided -> {
             applying = false;
+            count(decided, found);
             boolean isShown = decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo;
-            if (isShown) {
+            if (isShown || closed) {
                 segments.forEach(segment -> segment.discard(host.scratch()));
             }
             if (decided instanceof Decided.Committed) {
@@ -272,6 +295,11 @@ final class UnitApplication {
     /** Documents that came after something that depends on them. */
     long causalGaps() {
         return causalGaps;
+    }
+
+    /** What was not taken in this session. */
+    Refusals refusals() {
+        return refusals;
     }
 
     /** Milliseconds since 1970 when the last unit with content was applied; 0 for never. */

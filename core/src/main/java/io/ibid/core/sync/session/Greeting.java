@@ -2,6 +2,7 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.direction.SessionKey;
@@ -11,10 +12,14 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import org.slf4j.Logger;
 
 /** The first words of a session: what this side says of itself, and whether what the partner says of itself will do. Loop only. */
 final class Greeting {
+    private static final Logger log = Logs.of(Greeting.class);
+
     private static final int PARTNER_FRAME_BYTES_MIN = 512 << 10;
+    private static final long MINUTE_MS = 60_000;
 
     private final SessionHost host;
     private final Link link;
@@ -83,6 +88,18 @@ final class Greeting {
 
     SessionKey key(Message.Hello hello, boolean isDialler) {
         return isDialler ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce);
+    }
+
+    /** Warns when the clock here and the partner's are far apart: what one of them writes now wins over what the other writes later. */
+    void compareClocks(Message.Hello hello, Partner partner) {
+        long aheadMs =
+                HybridClock.milliseconds(hello.hlc()) - host.env().clock().wallMs();
+        if (Math.abs(aheadMs) > HybridClock.SOFT_BOUND_MS) {
+            String what = "its clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
+                    + (aheadMs > 0 ? "ahead of" : "behind") + " the one here";
+            log.warn("{}: {}", partner.peerKey(), what);
+            host.blamed(partner, what);
+        }
     }
 
     /** Whether frames may be compressed. */

@@ -41,7 +41,7 @@ public final class Session implements Link.Handler, Conversation {
     private final FrameReader in;
     private final Greeting greeting;
     private final LinkWatch linkWatch;
-    private final SideTalk sideTalk = new SideTalk();
+    private final SideTalk sideTalk;
     private final String dialled;
 
     private @Nullable Partner partner;
@@ -62,6 +62,7 @@ public final class Session implements Link.Handler, Conversation {
         this.host = host;
         this.link = link;
         this.dialled = dialled;
+        this.sideTalk = new SideTalk(host);
         this.in = new FrameReader(host.ablation());
         this.greeting = new Greeting(host, link);
         this.out = new FrameWriter(greeting.hlc());
@@ -205,13 +206,14 @@ public final class Session implements Link.Handler, Conversation {
         if (ended) {
             return;
         }
+        greeting.compareClocks(hello, greeted);
         compresses = greeting.compresses(hello);
         SessionKey key = greeting.key(hello, link.isDialler());
         Directions both = new Directions(
-                new SupplySide(host, this, greeted, key, out::lane), new ReceiveSide(host, this, greeted, key));
+                new SupplySide(host, this, greeted, key, out), new ReceiveSide(host, this, greeted, key));
         directions = both;
         both.receive().start();
-        sideTalk.begin(host, this, greeted);
+        sideTalk.begin(this, greeted);
         host.changed();
     }
 
@@ -287,13 +289,14 @@ public final class Session implements Link.Handler, Conversation {
         fail(code, text, 0);
     }
 
-    /** Ends the session with an ERROR that asks not to come back for a while. */
+    @Override
     public void fail(FaultCode code, String text, long retryAfterMs) {
         if (ended) {
             return;
         }
         host.failed(this, code, text, false);
         error = code;
+        this.retryAfterMs = retryAfterMs;
         out.add(new Message.Fault(code, text, retryAfterMs));
         flush();
         end(code.name().toLowerCase(Locale.ROOT) + ": " + text);
@@ -364,9 +367,9 @@ public final class Session implements Link.Handler, Conversation {
         return (partner == null ? "" : partner.peerKey() + " at ") + link.remoteAddress();
     }
 
-    /** Whether the partner has what it may have up to the commit, or will be asked about it when it resumes. */
-    public boolean hasDelivered(long commit) {
-        return directions == null || directions.supply().hasDelivered(commit);
+    /** The partner has what it may have up to this commit, or will be asked about it when it resumes. */
+    public long deliveredUpTo() {
+        return directions == null ? Long.MAX_VALUE : directions.supply().deliveredUpTo();
     }
 
     @Nullable

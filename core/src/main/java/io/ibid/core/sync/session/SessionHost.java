@@ -2,7 +2,6 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.TombstoneLife;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
@@ -18,9 +17,6 @@ public interface SessionHost extends DirectionHost {
 
     /** What else is talked about on the links of sessions. */
     List<SideChannel> sideChannels();
-
-    /** The partner has done wrong in something that does not end the session. */
-    void blamed(Partner partner, String what);
 
     /** The partner broke the protocol. */
     void violated(Session session, String what);

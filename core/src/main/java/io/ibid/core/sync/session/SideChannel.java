@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.partner.Partner;
 
@@ -17,20 +18,8 @@ public interface SideChannel {
         return new byte[0];
     }
 
-    /** Both sides have greeted each other. */
-    Conversation begin(Line line);
-
-    /** This side of a conversation with one partner. */
-    interface Conversation {
-        /** One whole frame of the channel. Throws {@link io.ibid.core.sync.wire.ProtocolException} to end the session. */
-        void received(byte[] frame);
-
-        /** Everything queued on the link so far has left, whatever channel it is of. */
-        void drained();
-
-        /** The session has ended. Last call. */
-        void closed();
-    }
+    /** Both sides have greeted each other. A frame that must not be ends the session, by a {@link io.ibid.core.sync.wire.ProtocolException}. */
+    Channel begin(Line line);
 
     /** The way to the partner. */
     interface Line {

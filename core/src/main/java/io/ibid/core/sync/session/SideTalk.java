@@ -1,25 +1,28 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.env.Channel;
 import io.ibid.core.env.Link;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.ProtocolException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The conversations of one session on other channels than its own. They come last: documents first. Loop only. */
 final class SideTalk {
-    private final List<Side> sides = new ArrayList<>();
+    private final SessionHost host;
+    /** One for each of {@link SessionHost#sideChannels}, once both sides have said HELLO. */
+    private List<Channel> sides = List.of();
 
-    private record Side(int number, SideChannel.Conversation conversation) {}
+    SideTalk(SessionHost host) {
+        this.host = host;
+    }
 
     /** Both sides have said HELLO. */
-    void begin(SessionHost host, Session session, Partner partner) {
-        for (SideChannel channel : host.sideChannels()) {
-            sides.add(new Side(channel.number(), channel.begin(line(host, session, partner))));
-        }
+    void begin(Session session, Partner partner) {
+        SideChannel.Line line = line(host, session, partner);
+        sides = host.sideChannels().stream().map(channel -> channel.begin(line)).toList();
     }
 
     private static SideChannel.Line line(SessionHost host, Session session, Partner partner) {
@@ -80,9 +83,9 @@ final class SideTalk {
                     FaultCode.LIMIT,
                     "a frame of " + frame.length + " bytes; " + Limits.FRAME_BYTES_MAX + " are allowed");
         }
-        for (Side side : sides) {
-            if (side.number() == (frame[0] & 0xff)) {
-                side.conversation().received(frame);
+        for (int i = 0; i < sides.size(); i++) {
+            if (host.sideChannels().get(i).number() == (frame[0] & 0xff)) {
+                sides.get(i).received(frame);
                 return;
             }
         }
@@ -91,12 +94,12 @@ final class SideTalk {
     }
 
     void drained() {
-        sides.forEach(side -> side.conversation().drained());
+        sides.forEach(Channel::drained);
     }
 
     void close() {
-        List<Side> open = List.copyOf(sides);
-        sides.clear();
-        open.forEach(side -> side.conversation().closed());
+        List<Channel> open = sides;
+        sides = List.of();
+        open.forEach(Channel::closed);
     }
 }

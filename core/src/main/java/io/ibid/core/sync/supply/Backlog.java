@@ -20,7 +20,7 @@ final class Backlog {
 
     private final SupplyLanes lanes;
     private final boolean ignoresDepartures;
-    private final Queue<Pending> commits = new ArrayDeque<>();
+    private final Queue<Pending> commits = new ArrayDeque<>(1);
 
     private record Pending(Published before, Published after, Iterator<Touch> touched) {
         void close() {

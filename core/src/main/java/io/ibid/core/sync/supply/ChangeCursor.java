@@ -8,12 +8,9 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.direction.FreshChanges;
 import io.ibid.core.sync.wire.Message;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,16 +29,8 @@ final class ChangeCursor {
     private long commit;
     private @Nullable DocumentKey document;
 
-    /** To be sent by what the partner has of them. */
-    private final SequencedMap<DocumentKey, VersionVector> needed = new LinkedHashMap<>();
-    /** To be sent whole, if the partner still wants them: it has evicted them. */
-    private final SequencedMap<DocumentKey, Boolean> forgotten = new LinkedHashMap<>();
-    /** To be sent although no query selects them: they left one, or the partner's own version of them is behind. */
-    private final SequencedMap<DocumentKey, Boolean> owed = new LinkedHashMap<>();
-    /** Selected only now, so the partner hardly has them. */
-    private final TreeSet<DocumentKey> arrived = new TreeSet<>();
-    /** Sent out of turn in this unit, and at which commit: need not be sent again there. */
-    private final TreeMap<DocumentKey, Long> sentOutOfTurn = new TreeMap<>();
+    /** Nothing most of the time. */
+    private @Nullable OutOfTurn besides;
 
     /** Up to here the partner has put away what is selected. */
     private Message.@Nullable Milestone staged;
@@ -54,6 +43,9 @@ final class ChangeCursor {
     interface Sink {
         /** @param isAwaited whether the partner is known to lack it */
         void append(DocumentKey key, Record record, Known known, boolean isAwaited);
+
+        /** The document is to be sent, but was evicted here. */
+        void missing(DocumentKey key);
 
         /** All up to this document of the commit has been appended, or need not be. */
         void passed(long commit, DocumentKey document);
@@ -71,20 +63,29 @@ final class ChangeCursor {
         this.evictions = evictions;
     }
 
+    private OutOfTurn besides() {
+        OutOfTurn now = besides;
+        if (now == null) {
+            now = new OutOfTurn();
+            besides = now;
+        }
+        return now;
+    }
+
     void needed(DocumentKey key, VersionVector vector) {
-        needed.put(key, vector);
+        besides().needed.put(key, vector);
     }
 
     void forgotten(DocumentKey key) {
-        forgotten.put(key, true);
+        besides().forgotten.put(key, true);
     }
 
     void owed(DocumentKey key) {
-        owed.put(key, true);
+        besides().owed.put(key, true);
     }
 
     void arrived(DocumentKey key) {
-        arrived.add(key);
+        besides().arrived.add(key);
     }
 
     /** The partner begins with nothing, and would forget tombstones of before this hour at once. */
@@ -94,7 +95,7 @@ final class ChangeCursor {
 
     /** Documents that wait to be sent out of turn. */
     int outOfTurn() {
-        return needed.size() + forgotten.size() + owed.size();
+        return besides == null ? 0 : besides.size();
     }
 
     long passedOver() {
@@ -103,7 +104,9 @@ final class ChangeCursor {
 
     /** Everything behind this commit is looked at again, whatever became of it out of turn: a filter may have kept it away. */
     void moveBackTo(long since) {
-        sentOutOfTurn.clear();
+        if (besides != null) {
+            besides.sent.clear();
+        }
         staged = null;
         if (since < commit) {
             startAt(since);
@@ -143,8 +146,12 @@ final class ChangeCursor {
     void cut(long head) {
         startAt(head);
         tombstonesFromHour = 0;
-        arrived.clear();
-        sentOutOfTurn.clear();
+        if (outOfTurn() == 0) {
+            besides = null;
+        } else {
+            besides().arrived.clear();
+            besides().sent.clear();
+        }
     }
 
     /** Hands over what is to be sent next; true when nothing is left in the snapshot. */
@@ -154,20 +161,21 @@ final class ChangeCursor {
 
     private boolean gatherOutOfTurn(Published snapshot, Sink sink) {
         while (outOfTurn() > 0) {
+            OutOfTurn waiting = besides();
             if (sink.isFull()) {
                 return false;
             }
-            Map.Entry<DocumentKey, VersionVector> need = needed.pollFirstEntry();
+            Map.Entry<DocumentKey, VersionVector> need = waiting.needed.pollFirstEntry();
             if (need != null) {
                 send(snapshot, sink, need.getKey(), new Known.ByVector(need.getValue()), true, true);
                 continue;
             }
-            Map.Entry<DocumentKey, Boolean> lost = forgotten.pollFirstEntry();
+            Map.Entry<DocumentKey, Boolean> lost = waiting.forgotten.pollFirstEntry();
             if (lost != null) {
                 send(snapshot, sink, lost.getKey(), Known.NOTHING, false, true);
                 continue;
             }
-            DocumentKey key = owed.pollFirstEntry().getKey();
+            DocumentKey key = waiting.owed.pollFirstEntry().getKey();
             long since = interest.since(key.collection());
             Known known = since == Long.MAX_VALUE ? Known.NOTHING : new Known.ByCommit(since);
             send(snapshot, sink, key, known, true, false);
@@ -177,9 +185,11 @@ final class ChangeCursor {
 
     private void send(Published snapshot, Sink sink, DocumentKey key, Known known, boolean isOwed, boolean isAwaited) {
         Record record = snapshot.record(key);
-        if (record != null && (isOwed || interest.selects(key.collection(), record))) {
+        if (record == null) {
+            sink.missing(key);
+        } else if (isOwed || interest.selects(key.collection(), record)) {
             sink.append(key, record, known, isAwaited);
-            sentOutOfTurn.put(key, record.commit());
+            besides().sent.put(key, record.commit());
         }
     }
 
@@ -236,7 +246,7 @@ final class ChangeCursor {
         if (entry.evicted() || entry.commit() <= interest.since(entry.key().collection()) || isFromPartner(entry)) {
             return false;
         }
-        Long sent = sentOutOfTurn.get(entry.key());
+        Long sent = besides == null ? null : besides.sent.get(entry.key());
         return sent == null || sent != entry.commit();
     }
 
@@ -259,7 +269,11 @@ final class ChangeCursor {
         } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < tombstonesFromHour) {
             passedOver++;
         } else if (entry.commit() > base && !isStaged(entry)) {
-            sink.append(key, record, arrived.contains(key) ? Known.NOTHING : new Known.ByCommit(base), false);
+            sink.append(
+                    key,
+                    record,
+                    besides != null && besides.arrived.contains(key) ? Known.NOTHING : new Known.ByCommit(base),
+                    false);
         }
     }
 

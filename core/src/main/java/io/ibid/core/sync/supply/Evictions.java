@@ -3,6 +3,8 @@ package io.ibid.core.sync.supply;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import java.util.Collections;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -12,7 +14,7 @@ import java.util.TreeSet;
 final class Evictions {
     private static final int SIZE_MAX = 10_000;
 
-    private final TreeSet<DocumentKey> evicted = new TreeSet<>();
+    private Set<DocumentKey> evicted = Collections.emptySet();
     private boolean isTooMuch;
     private long seen;
 
@@ -30,9 +32,14 @@ final class Evictions {
     }
 
     void add(DocumentKey key) {
-        if (!isTooMuch && evicted.add(key) && evicted.size() > SIZE_MAX) {
+        if (isTooMuch) {
+            return;
+        }
+        evicted = evicted.isEmpty() ? new TreeSet<>() : evicted;
+        evicted.add(key);
+        if (evicted.size() > SIZE_MAX) {
             isTooMuch = true;
-            evicted.clear();
+            evicted = Collections.emptySet();
         }
     }
 

@@ -26,7 +26,7 @@ final class FilterTags {
     /** What the partner knows. */
     private SortedMap<String, Long> told = Message.NO_TAGS;
     /** What documents have been held against since the filter was last looked at. */
-    private SortedMap<String, Long> inForce = new TreeMap<>();
+    private SortedMap<String, Long> inForce = Message.NO_TAGS;
 
     FilterTags(Access access, Partner partner) {
         this.access = access;
@@ -94,7 +94,7 @@ final class FilterTags {
                 tags.put(collection, SHUT);
             }
         }
-        return tags;
+        return tags.isEmpty() ? Message.NO_TAGS : tags;
     }
 
     /**

@@ -4,57 +4,69 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.Selection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The queries of a partner that travel on one lane, as its supplier sees them. Loop only. */
 final class Interest {
-    private final SortedMap<Long, WantedQuery> byId = new TreeMap<>();
+    /** In the order of their numbers. */
+    private List<WantedQuery> queries = List.of();
+
     private final SortedMap<String, List<WantedQuery>> byCollection = new TreeMap<>();
     /** Collections that the partner must be offered again from the beginning. */
-    private final SortedSet<String> reopened = new TreeSet<>();
+    private Set<String> reopened = Collections.emptySet();
 
     private @Nullable WantedQuery everything;
     /** Collections of everything that another lane brings for now. */
-    private final SortedSet<String> elsewhere = new TreeSet<>();
+    private Set<String> elsewhere = Collections.emptySet();
     /** The collections of everything that this lane brings; null: all. */
     private @Nullable SortedSet<String> part;
 
-    void addAll(List<WantedQuery> queries) {
+    void addAll(List<WantedQuery> more) {
+        change(byId -> more.forEach(wanted -> byId.put(wanted.id, wanted)));
+    }
+
+    private void change(Consumer<SortedMap<Long, WantedQuery>> change) {
+        SortedMap<Long, WantedQuery> byId = new TreeMap<>();
         queries.forEach(wanted -> byId.put(wanted.id, wanted));
+        change.accept(byId);
+        queries = List.copyOf(byId.values());
         index();
     }
 
     /** The queries are no more wanted. */
     void removeAll(List<Long> ids) {
-        if (byId.keySet().removeAll(ids)) {
-            index();
+        if (queries.stream().anyMatch(wanted -> ids.contains(wanted.id))) {
+            change(byId -> byId.keySet().removeAll(ids));
         }
     }
 
     /** Another lane ends here: what it brought belongs to this one from now on. */
     void takeOver(Interest other) {
-        byId.putAll(other.byId);
         if (other.part != null) {
-            elsewhere.removeAll(other.part);
+            Set<String> left = new TreeSet<>(elsewhere);
+            left.removeAll(other.part);
+            elsewhere = left;
         }
-        index();
+        addAll(other.queries);
     }
 
     /** The partner must be offered the collection again from the beginning, and another lane does so. */
     void reopenOn(Interest other, String collection) {
-        List<WantedQuery> queries = List.copyOf(byCollection.getOrDefault(collection, List.of()));
-        queries.forEach(wanted -> byId.remove(wanted.id));
-        other.addAll(queries);
+        List<WantedQuery> moved = List.copyOf(byCollection.getOrDefault(collection, List.of()));
+        other.addAll(moved);
         if (everything != null && takesAllOf(collection)) {
-            elsewhere.add(collection);
+            elsewhere = with(elsewhere, collection);
             other.addPart(everything, collection);
         }
-        index();
+        change(byId -> moved.forEach(wanted -> byId.remove(wanted.id)));
         other.reopen(collection);
     }
 
@@ -73,27 +85,31 @@ final class Interest {
                 && (part == null || part.contains(collection));
     }
 
+    private @Nullable WantedQuery find(long id) {
+        return queries.stream().filter(wanted -> wanted.id == id).findFirst().orElse(null);
+    }
+
     boolean has(long id) {
-        return byId.containsKey(id);
+        return find(id) != null;
     }
 
     List<Long> ids() {
-        return List.copyOf(byId.keySet());
+        return queries.stream().map(wanted -> wanted.id).toList();
     }
 
     int size() {
-        return byId.size();
+        return queries.size();
     }
 
     private void index() {
         everything = null;
         byCollection.clear();
-        for (WantedQuery wanted : byId.values()) {
+        for (WantedQuery wanted : queries) {
             if (wanted.query == null) {
                 everything = wanted;
             } else if (!wanted.query.isSystem()) {
                 byCollection
-                        .computeIfAbsent(wanted.query.collection(), name -> new ArrayList<>())
+                        .computeIfAbsent(wanted.query.collection(), name -> new ArrayList<>(1))
                         .add(wanted);
             }
         }
@@ -117,7 +133,7 @@ final class Interest {
     }
 
     boolean isUnfiltered() {
-        return byId.values().stream().allMatch(WantedQuery::isUnfiltered);
+        return queries.stream().allMatch(WantedQuery::isUnfiltered);
     }
 
     /** Whether every change of the collection concerns the partner, so that nothing depends on what a document was before. */
@@ -136,7 +152,7 @@ final class Interest {
     /** The queries that begin from nothing and that the partner has not been told of, once: they bring nothing before {@link #settled}. */
     List<Long> begun() {
         List<Long> begun = new ArrayList<>();
-        for (WantedQuery wanted : byId.values()) {
+        for (WantedQuery wanted : queries) {
             if (wanted.since == 0 && !wanted.isComplete && !wanted.wasReconciled) {
                 wanted.isReconciling = true;
                 wanted.wasReconciled = true;
@@ -148,7 +164,7 @@ final class Interest {
 
     /** The partner has all that the query selected at the commit, or will be sent it by name. 0: it has nothing. */
     void settled(long id, long commit) {
-        WantedQuery wanted = byId.get(id);
+        WantedQuery wanted = find(id);
         if (wanted != null) {
             wanted.isReconciling = false;
             wanted.since = commit;
@@ -160,7 +176,7 @@ final class Interest {
 
     /** Whether the partner has not said yet what it has of some query. */
     boolean isReconciling() {
-        return byId.values().stream().anyMatch(wanted -> wanted.isReconciling);
+        return queries.stream().anyMatch(wanted -> wanted.isReconciling);
     }
 
     /** The least commit from which on something of the collection may be missing at the partner; the greatest number if none may. */
@@ -179,12 +195,18 @@ final class Interest {
 
     /** Whether the partner does not have all that some query selects. */
     boolean isIncomplete() {
-        return isReopened() || byId.values().stream().anyMatch(wanted -> !wanted.isComplete);
+        return isReopened() || queries.stream().anyMatch(wanted -> !wanted.isComplete);
     }
 
     /** The filter of the collection lets through what it kept away before: the partner has less of it than its token says. */
     void reopen(String collection) {
-        reopened.add(collection);
+        reopened = with(reopened, collection);
+    }
+
+    private static Set<String> with(Set<String> collections, String one) {
+        Set<String> more = new TreeSet<>(collections);
+        more.add(one);
+        return more;
     }
 
     /** Whether the partner's token says more than it has, until the next CUT. */
@@ -220,7 +242,7 @@ final class Interest {
     /** The least of all queries that it is known of; the greatest number for none. */
     long since() {
         long since = reopened.isEmpty() ? Long.MAX_VALUE : 0;
-        for (WantedQuery wanted : byId.values()) {
+        for (WantedQuery wanted : queries) {
             since = wanted.isReconciling ? since : Math.min(since, wanted.since);
         }
         return since;
@@ -228,8 +250,8 @@ final class Interest {
 
     /** From now on the partner has, or will have with the unit under way, everything up to the commit. */
     void caughtUp(long commit) {
-        reopened.clear();
-        byId.values().forEach(wanted -> wanted.caughtUp(commit));
+        reopened = Collections.emptySet();
+        queries.forEach(wanted -> wanted.caughtUp(commit));
     }
 
     boolean selects(String collection, @Nullable Record record) {

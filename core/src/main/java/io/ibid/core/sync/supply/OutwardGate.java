@@ -1,12 +1,17 @@
 package io.ibid.core.sync.supply;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.wire.Limits;
+import org.slf4j.Logger;
 
 /** Which documents a partner may have, and the count of those kept away. Loop only. */
 final class OutwardGate {
+    private static final Logger log = Logs.of(OutwardGate.class);
+
     private final DirectionHost host;
     private final Partner partner;
     private final SupplyTally tally;
@@ -35,6 +40,15 @@ final class OutwardGate {
             return false;
         }
         return true;
+    }
+
+    /** Nobody could read the document's entry: it waits until a write makes it smaller, and nothing else waits with it. */
+    void tooLarge(DocumentKey key) {
+        String what = "document " + key.id() + " in " + key.collection()
+                + " cannot be sent: what was written to it takes more than " + (Limits.ENTRY_BYTES_MAX >> 20)
+                + " MiB, concurrent versions of its fields included";
+        log.error("{}; {} waits for it until its largest fields are overwritten", what, partner.peerKey());
+        host.blamed(partner, what);
     }
 
     /** Whether the partner may as much as be asked about the document. */

@@ -3,6 +3,7 @@ package io.ibid.core.sync.supply;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.direction.AskedQueries;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.RoutingFields;
 import io.ibid.core.sync.wire.FaultCode;
@@ -20,8 +21,13 @@ import org.jspecify.annotations.Nullable;
 final class PartnerQueries {
     private static final int QUERIES_MAX = 4096;
 
+    private final AskedQueries known;
     private final SortedMap<Long, WantedQuery> byId = new TreeMap<>();
     private long revision;
+
+    PartnerQueries(AskedQueries known) {
+        this.known = known;
+    }
 
     /** The last SUBS that was taken. */
     long revision() {
@@ -82,12 +88,12 @@ final class PartnerQueries {
         return isGood ? place.commit() : 0;
     }
 
-    private static @Nullable SubscriptionQuery prepared(Message.Query query) {
+    private @Nullable SubscriptionQuery prepared(Message.Query query) {
         if (query.id() == Message.Query.EVERYTHING) {
             return null;
         }
         try {
-            return SubscriptionQuery.ofCanonical(query.text(), query.arguments());
+            return known.get(query.text(), query.arguments());
         } catch (IbidException e) {
             throw new ProtocolException("SUBS with a query that cannot be: " + e.getMessage());
         }
@@ -97,6 +103,22 @@ final class PartnerQueries {
     static boolean isOurs(Published published, long commit, int chain) {
         OptionalInt ours = commit <= published.commitId() ? published.chainTail(commit) : OptionalInt.empty();
         return ours.isPresent() && ours.getAsInt() == chain;
+    }
+
+    @Nullable
+    WantedQuery find(long id) {
+        return byId.get(id);
+    }
+
+    /** The first one of which the partner has said what it has, and that is not looked up yet. */
+    @Nullable
+    WantedQuery opened() {
+        for (WantedQuery wanted : byId.values()) {
+            if (wanted.opened != null) {
+                return wanted;
+            }
+        }
+        return null;
     }
 
     /** Whether the partner has all that the query selects. */

@@ -4,14 +4,19 @@ import io.ibid.core.sync.direction.CreditWindow;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 
-/** How much of a lane's stream the partner lets a supplier send. Loop only. */
+/** How much of a lane's stream the partner lets a supplier send. It counts for the whole session, however often the lane is opened. Loop only. */
 final class SupplyCredit {
     private final int lane;
     private long granted = CreditWindow.INITIAL_BYTES;
     private long sent;
+    private long pieces;
 
     SupplyCredit(int lane) {
         this.lane = lane;
+    }
+
+    int lane() {
+        return lane;
     }
 
     void on(Message.Credit credit) {
@@ -24,6 +29,12 @@ final class SupplyCredit {
 
     void sent(int bytes) {
         sent += bytes;
+        pieces++;
+    }
+
+    /** CHUNKs sent so far. */
+    long pieces() {
+        return pieces;
     }
 
     long left() {

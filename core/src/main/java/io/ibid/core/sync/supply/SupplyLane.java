@@ -5,6 +5,7 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.direction.FreshChanges;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 

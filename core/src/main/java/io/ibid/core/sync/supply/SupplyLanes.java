@@ -3,17 +3,19 @@ package io.ibid.core.sync.supply;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.direction.FreshChanges;
+import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,30 +27,31 @@ final class SupplyLanes {
 
     private final StoreId partner;
     private final Supplier<Suspects> suspects;
-    private final IntFunction<SupplyStream> streams;
-    /** By lane; they outlive the lanes, because credit counts for the whole session. */
-    private final @Nullable SupplyStream[] opened = new SupplyStream[Limits.LANES];
+    private final Function<SupplyCredit, SupplyStream> streams;
+    /** By lane; they outlive the lanes. */
+    private final ByLane<SupplyCredit> credits = new ByLane<>();
 
-    private final FreshChanges fresh = new FreshChanges();
+    private final FreshChanges fresh;
     private final Evictions evictions = new Evictions();
     private final SupplyLane live;
-    private final List<SupplyLane> backfills = new ArrayList<>();
+    private List<SupplyLane> backfills = List.of();
     private long passedOver;
 
-    SupplyLanes(StoreId partner, Supplier<Suspects> suspects, IntFunction<SupplyStream> streams) {
+    SupplyLanes(
+            StoreId partner,
+            FreshChanges fresh,
+            Supplier<Suspects> suspects,
+            Function<SupplyCredit, SupplyStream> streams) {
         this.partner = partner;
+        this.fresh = fresh;
         this.suspects = suspects;
         this.streams = streams;
         this.live = lane(0);
     }
 
     private SupplyLane lane(int number) {
-        SupplyStream stream = opened[number];
-        if (stream == null) {
-            stream = streams.apply(number);
-            opened[number] = stream;
-        }
-        return new SupplyLane(stream, partner, suspects.get(), fresh, evictions);
+        return new SupplyLane(
+                streams.apply(credits.get(number, SupplyCredit::new)), partner, suspects.get(), fresh, evictions);
     }
 
     SupplyLane live() {
@@ -56,7 +59,7 @@ final class SupplyLanes {
     }
 
     List<SupplyLane> backfills() {
-        return Collections.unmodifiableList(backfills);
+        return backfills;
     }
 
     /** The live one first. */
@@ -77,7 +80,7 @@ final class SupplyLanes {
             return backfills.getLast();
         }
         SupplyLane lane = lane(number);
-        backfills.add(lane);
+        backfills = Stream.concat(backfills.stream(), Stream.of(lane)).toList();
         return lane;
     }
 
@@ -89,14 +92,14 @@ final class SupplyLanes {
     void join(SupplyLane backfill) {
         backfill.stream().cut();
         live.interest().takeOver(backfill.interest());
-        backfills.remove(backfill);
+        backfills = backfills.stream().filter(lane -> lane != backfill).toList();
         passedOver += backfill.cursor().passedOver();
     }
 
-    /** The stream of a lane that was ever open, or null. */
+    /** The credit on a lane that was ever open, or null. */
     @Nullable
-    SupplyStream stream(int number) {
-        return opened[number];
+    SupplyCredit credit(int number) {
+        return credits.find(number);
     }
 
     /** The lane on which a query travels. */
@@ -143,7 +146,6 @@ final class SupplyLanes {
     }
 
     void published(Commit commit) {
-        fresh.add(commit);
         backfills.forEach(lane -> lane.published(commit));
     }
 

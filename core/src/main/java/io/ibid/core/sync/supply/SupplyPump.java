@@ -165,7 +165,8 @@ final class SupplyPump {
         if (backfill == null && lanes.areAllBehind()) {
             return; // what the partner would get now, it would get without what that depends on
         }
-        if (backfill == null && !unit.hasContent(live.sequence()) && live.isEmpty() && !isAwaited(at)) {
+        boolean isEmpty = !unit.hasContent(live.sequence()) && live.isEmpty() && !live.needsAnswer();
+        if (backfill == null && isEmpty && !isAwaited(at)) {
             long waitMs = unit.emptyWaitMs(at, progress.isForeignAfter(unit.lastCut()), now());
             if (waitMs != 0) {
                 if (waitMs > 0) {

@@ -17,14 +17,9 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.Reconciling;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
-import java.util.Set;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,13 +38,6 @@ final class SupplyReconciliation {
     private final SessionKey key;
     private final PartnerQueries queries;
     private final Sink sink;
-    private final Set<Long> pending = new TreeSet<>();
-    /** What the partner said of the next queries while the documents that it wants of one are still looked up. */
-    private final SequencedMap<Long, Fingerprint> opened = new LinkedHashMap<>();
-
-    /** Complete queries that the partner has compared again, and when. */
-    private final SortedMap<Long, Long> compared = new TreeMap<>();
-
     private @Nullable Run run;
     private boolean isOpening;
     private boolean closed;
@@ -98,31 +86,22 @@ final class SupplyReconciliation {
         this.sink = sink;
     }
 
-    /** These queries begin from nothing, which the partner is told. */
-    void await(List<Long> queries) {
-        pending.addAll(queries);
-    }
-
     /** These are no more wanted. */
     void removed(List<Long> queries) {
-        pending.removeAll(queries);
         if (run != null && queries.contains(run.query)) {
             run = null;
         }
-        queries.forEach(opened::remove);
-        queries.forEach(query -> compared.remove(query));
         next();
     }
 
     void on(Message.Recon message) {
         Run now = run;
         if (now != null && now.isSaid && message.step() instanceof Reconciling.Open(Fingerprint theirs)) {
-            boolean isNew = mayOpen(message.query())
-                    && message.query() != now.query
-                    && opened.putIfAbsent(message.query(), theirs) == null;
-            if (!isNew) {
+            WantedQuery next = queries.find(message.query());
+            if (next == null || !mayOpen(next.id) || next.id == now.query || next.opened != null) {
                 throw new ProtocolException("RECON opens query " + message.query() + " again");
             }
+            next.opened = theirs;
             return;
         }
         if (now == null ? !mayOpen(message.query()) : now.query != message.query() || now.isWalking) {
@@ -147,13 +126,19 @@ final class SupplyReconciliation {
 
     /** It begins from nothing, or is complete and is compared once more, to be sure. */
     private boolean mayOpen(long query) {
-        return pending.contains(query) || queries.isComplete(query);
+        WantedQuery wanted = queries.find(query);
+        return wanted != null && (wanted.isReconciling || wanted.isComplete);
     }
 
     private boolean isTooSoon(long query) {
+        WantedQuery wanted = queries.find(query);
+        if (wanted == null || wanted.isReconciling) {
+            return false;
+        }
         long nowMs = host.env().clock().monotonicMs();
-        Long last = pending.contains(query) ? null : compared.put(query, nowMs);
-        return last != null && nowMs - last < COMPARISON_PAUSE_MS;
+        boolean isTooSoon = nowMs < wanted.comparableFromMs;
+        wanted.comparableFromMs = nowMs + COMPARISON_PAUSE_MS;
+        return isTooSoon;
     }
 
     private void open(long query, Fingerprint theirs) {
@@ -300,7 +285,6 @@ final class SupplyReconciliation {
 
     private void settle(long query, long commit, List<Message.Wanted> missing) {
         run = null;
-        pending.remove(query);
         sink.settled(query, commit, missing);
         next();
     }
@@ -311,9 +295,12 @@ final class SupplyReconciliation {
             return;
         }
         isOpening = true;
-        while (run == null && !opened.isEmpty()) {
-            Map.Entry<Long, Fingerprint> first = opened.pollFirstEntry();
-            open(first.getKey(), first.getValue());
+        WantedQuery opened = queries.opened();
+        while (run == null && opened != null) {
+            Fingerprint theirs = Objects.requireNonNull(opened.opened);
+            opened.opened = null;
+            open(opened.id, theirs);
+            opened = queries.opened();
         }
         isOpening = false;
     }

@@ -8,13 +8,12 @@ import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.wire.LaneWriter;
+import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.function.IntFunction;
 
 /**
  * One direction of a session, seen from the end that has the changes. It sends, in the order of its own commits, every document that the
@@ -31,9 +30,9 @@ public final class SupplySide {
     private final DirectionHost host;
     private final Conversation session;
     private final Partner partner;
-    private final PartnerQueries queries = new PartnerQueries();
+    private final PartnerQueries queries;
     /** Queries that have no lane yet. */
-    private final List<WantedQuery> announced = new ArrayList<>();
+    private List<WantedQuery> announced = new ArrayList<>();
 
     private final SupplyLanes lanes;
     private final SupplyPump pump;
@@ -44,24 +43,21 @@ public final class SupplySide {
     private final SupplyTally tally = new SupplyTally();
     private final FilterTags tags;
     private final Reopening reopening;
-    private final EchoQueue echoes = new EchoQueue();
+    private final EchoQueue echoes;
 
-    public SupplySide(
-            DirectionHost host,
-            Conversation session,
-            Partner partner,
-            SessionKey key,
-            IntFunction<LaneWriter> streams) {
+    public SupplySide(DirectionHost host, Conversation session, Partner partner, SessionKey key, FrameWriter out) {
         this.host = host;
         this.session = session;
         this.partner = partner;
+        this.queries = new PartnerQueries(host.supplies().queries());
+        this.echoes = new EchoQueue(host.writer(), partner.storeId());
         Ablation ablation = host.ablation();
         OutwardGate gate = new OutwardGate(host, partner, tally);
         this.lanes = new SupplyLanes(
                 partner.storeId(),
+                host.supplies().fresh(),
                 () -> new Suspects(gate, key, ablation.has(Ablation.Switch.NOHELD)),
-                number -> new SupplyStream(
-                        number, session, streams.apply(number), gate, echoes, tally, this::newTags, ablation));
+                credit -> new SupplyStream(credit, session, out, gate, echoes, tally, this::newTags, ablation));
         this.pump = new SupplyPump(host, session, partner.storeId(), queries, lanes, unit, progress, this::newTags);
         this.reconciliation = new SupplyReconciliation(host, session, partner, key, queries, this::settled);
         this.tags = new FilterTags(host.access(), partner);
@@ -105,8 +101,7 @@ public final class SupplySide {
                 goOn(resume, reset == null ? List.of() : reset.collections());
             }
             if (!host.ablation().has(Ablation.Switch.ECHOMEM)) {
-                published.owed(partner.storeId(), EchoQueue.LOADED_MAX).forEach(this::owe);
-                host.owed().take(partner.storeId()).forEach(this::owe);
+                loadOwed();
             }
             resume.forgotten().forEach(lanes::forgotten);
             if (partner.takesLanes()) {
@@ -147,7 +142,7 @@ public final class SupplySide {
     private void open(Published published) {
         SupplyLane lane = partner.takesLanes() ? lanes.backfill() : lanes.live();
         lane.interest().addAll(announced);
-        announced.clear();
+        announced = new ArrayList<>();
         announce(lane, published);
     }
 
@@ -172,7 +167,6 @@ public final class SupplySide {
     private void announce(SupplyLane lane, Published published) {
         Interest interest = lane.interest();
         List<Long> begun = published.commitId() > 0 ? interest.begun() : List.of();
-        reconciliation.await(begun);
         long from = interest.size() == 0 ? unit.lastCut() : Math.min(interest.since(), published.commitId());
         // Documents that the complete queries have brought are stepped over on the way back.
         lane.moveBackTo(from);
@@ -238,9 +232,8 @@ public final class SupplySide {
         unit.on(ack);
         tally.acknowledged();
         progress.acknowledged(ack.commit());
-        List<DocumentKey> settled = echoes.acknowledged();
-        if (!settled.isEmpty()) {
-            host.writer().submit(head -> head.settle(partner.storeId(), settled), ignored -> {});
+        if (echoes.acknowledged()) {
+            loadOwed();
         }
         tellAcknowledged();
         pump.wake();
@@ -266,11 +259,11 @@ public final class SupplySide {
 
     public void on(Message.Credit more) {
         requireResumed("CREDIT");
-        SupplyStream stream = lanes.stream(more.lane());
-        if (stream == null) {
+        SupplyCredit credit = lanes.credit(more.lane());
+        if (credit == null) {
             throw new ProtocolException("CREDIT on lane " + more.lane() + ", which was never open");
         }
-        stream.on(more);
+        credit.on(more);
         pump.wake();
     }
 
@@ -289,12 +282,14 @@ public final class SupplySide {
         return resumed;
     }
 
-    public boolean hasDelivered(long commit) {
-        return !resumed
-                || (reached() >= commit
-                        && !progress.isReoffering()
-                        && lanes.all().stream()
-                                .noneMatch(lane -> lane.interest().isReopened()));
+    /** The partner has what it may have up to this commit, or will be asked about it when it resumes. */
+    public long deliveredUpTo() {
+        if (!resumed) {
+            return Long.MAX_VALUE;
+        }
+        boolean isReoffering = progress.isReoffering()
+                || lanes.all().stream().anyMatch(lane -> lane.interest().isReopened());
+        return isReoffering ? -1 : reached();
     }
 
     /** The filter has changed. What it keeps away now is kept away from the next chunk on; what it lets through now is gone through again. */
@@ -333,7 +328,7 @@ public final class SupplySide {
     }
 
     private void tellAcknowledged() {
-        host.acknowledged(partner, reached(), hasDelivered(reached()));
+        host.acknowledged(partner, reached(), deliveredUpTo() >= reached());
     }
 
     /** The partner has everything up to this commit that it wants and may have. */
@@ -342,10 +337,16 @@ public final class SupplySide {
     }
 
     private void owe(DocumentKey key) {
-        if (!host.ablation().has(Ablation.Switch.NOECHO)) {
-            echoes.add(key);
+        if (!host.ablation().has(Ablation.Switch.NOECHO) && echoes.add(key)) {
             lanes.live().cursor().owed(key);
         }
+    }
+
+    private void loadOwed() {
+        echoes.load(found -> session.event(() -> {
+            found.forEach(this::owe);
+            pump.wake();
+        }));
     }
 
     /** The partner has sent older versions of these documents than ours. */
@@ -354,8 +355,7 @@ public final class SupplySide {
             for (Message.Wanted wanted : behind) {
                 if (lanes.live().stream().isLazy()) {
                     owe(wanted.key());
-                } else {
-                    echoes.add(wanted.key());
+                } else if (echoes.add(wanted.key())) {
                     lanes.live().cursor().needed(wanted.key(), wanted.vector());
                 }
             }
@@ -370,7 +370,6 @@ public final class SupplySide {
     public void close() {
         pump.close();
         reconciliation.close();
-        host.owed().leave(partner.storeId(), echoes.unsettled());
     }
 
     /** What the partner does not know of the filter yet; from now on it does. */

@@ -1,14 +1,15 @@
 package io.ibid.core.sync.supply;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.Conversation;
+import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Loop only.
  */
 final class SupplyStream implements ChangeCursor.Sink {
+    /** The entry of a smaller record is never too large. */
+    private static final int SURELY_SENT_BYTES = 256 << 10;
+
     private final int number;
     private final Conversation session;
-    private final LaneWriter stream;
+    private final FrameWriter out;
     private final OutwardGate gate;
     private final EchoQueue echoes;
     private final SupplyTally tally;
@@ -29,33 +33,33 @@ final class SupplyStream implements ChangeCursor.Sink {
     private final Supplier<SortedMap<String, Long>> newTags;
     private final Ablation ablation;
     private final int pieceBytes;
-    /** What the cursor had passed when the stream had so many bytes, as far as those are not sent. */
-    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    /** None on the live lane. */
+    private final @Nullable Milestones milestones;
 
     private boolean isLazy;
-    private long appendedBytes;
-    private long sentBytes;
-    private long sequence;
+    /** Sent since the last CUT. */
+    private long documents;
 
-    private record Mark(long end, long commit, DocumentKey document) {}
+    private long bytes;
 
     /** @param newTags what the partner does not know of the filter yet; asked for once with each piece */
     SupplyStream(
-            int number,
+            SupplyCredit credit,
             Conversation session,
-            LaneWriter stream,
+            FrameWriter out,
             OutwardGate gate,
             EchoQueue echoes,
             SupplyTally tally,
             Supplier<SortedMap<String, Long>> newTags,
             Ablation ablation) {
-        this.number = number;
+        this.number = credit.lane();
+        this.milestones = number == 0 ? null : new Milestones();
         this.session = session;
-        this.stream = stream;
+        this.out = out;
         this.gate = gate;
         this.echoes = echoes;
         this.tally = tally;
-        this.credit = new SupplyCredit(number);
+        this.credit = credit;
         this.newTags = newTags;
         this.ablation = ablation;
         this.pieceBytes = session.chunkBytesMax();
@@ -67,11 +71,7 @@ final class SupplyStream implements ChangeCursor.Sink {
 
     /** CHUNKs sent so far. */
     long sequence() {
-        return sequence;
-    }
-
-    void on(Message.Credit more) {
-        credit.on(more);
+        return credit.pieces();
     }
 
     void on(Message.Mode mode) {
@@ -92,12 +92,12 @@ final class SupplyStream implements ChangeCursor.Sink {
     }
 
     boolean isEmpty() {
-        return stream.pending() == 0;
+        return out.pending(number) == 0;
     }
 
     @Override
     public boolean isFull() {
-        return stream.pending() >= pieceBytes;
+        return out.pending(number) >= pieceBytes;
     }
 
     @Override
@@ -105,57 +105,63 @@ final class SupplyStream implements ChangeCursor.Sink {
         // On another lane it would not be there with the next ACK.
         boolean isEcho = number == 0 && echoes.dealtWith(key);
         if (gate.admits(key) || (isEcho && ablation.has(Ablation.Switch.ECHOLEAK))) {
-            appendedBytes += isLazy && !isAwaited
-                    ? stream.appendDigest(key, record.vv())
-                    : stream.append(key, record.document().extract(known));
-            tally.sent(number);
+            boolean isDigest = isLazy && !isAwaited;
+            Delta delta = isDigest ? null : record.document().extract(known);
+            if (delta != null && record.sizeBytes() > SURELY_SENT_BYTES && !LaneWriter.fits(key, delta)) {
+                gate.tooLarge(key);
+                return;
+            }
+            LaneWriter stream = out.lane(number);
+            int length = delta == null ? stream.appendDigest(key, record.vv()) : stream.append(key, delta);
+            if (milestones != null) {
+                milestones.appended(length);
+            }
+            documents++;
+            tally.sentDocument();
         }
     }
 
     @Override
+    public void missing(DocumentKey key) {
+        if (number == 0) {
+            echoes.dealtWith(key);
+        }
+    }
+
+    /** Whether the partner must answer before more can come, even if nothing was sent. */
+    boolean needsAnswer() {
+        return number == 0 && echoes.needsAnswer();
+    }
+
+    @Override
     public void passed(long commit, DocumentKey document) {
-        if (number > 0) {
-            Mark last = marks.peekLast();
-            if (last != null && last.end() == appendedBytes) {
-                marks.removeLast();
-            }
-            marks.add(new Mark(appendedBytes, commit, document));
+        if (milestones != null) {
+            milestones.passed(commit, document);
         }
     }
 
     /** The cursor goes back: what it had passed does not count. */
     void forgetMarks() {
-        marks.clear();
-    }
-
-    /** How far the partner is with what was sent; null when that is nothing new. */
-    private Message.@Nullable Milestone reached(Published snapshot) {
-        Mark passed = null;
-        while (!marks.isEmpty() && marks.element().end() <= sentBytes) {
-            passed = marks.remove();
+        if (milestones != null) {
+            milestones.forget();
         }
-        long readAt = snapshot.commitId();
-        return passed == null
-                ? null
-                : new Message.Milestone(
-                        passed.commit(),
-                        passed.document(),
-                        readAt,
-                        snapshot.chainTail(readAt).orElseThrow());
     }
 
     /** Sends the next piece, which needs credit. */
     void send(Published snapshot) {
-        int length = (int) Math.min(Math.min(stream.pending(), pieceBytes), creditLeft());
-        boolean isLast = length == stream.pending();
-        sequence++;
+        int length = (int) Math.min(Math.min(out.pending(number), pieceBytes), creditLeft());
+        boolean isLast = length == out.pending(number);
         credit.sent(length);
-        tally.sent(number, length);
-        sentBytes += length;
-        // Behind the last piece comes a CUT, which says more.
-        Message.Milestone reached = isLast ? null : reached(snapshot);
+        bytes += length;
+        tally.sentBytes(length);
+        Message.Milestone reached = null;
+        if (milestones != null) {
+            milestones.sent(length);
+            // Behind the last piece comes a CUT, which says more.
+            reached = isLast ? null : milestones.reached(snapshot);
+        }
         session.send(
-                new Message.Chunk(number, sequence, snapshot.commitId(), newTags.get(), length, List.of(), reached));
+                new Message.Chunk(number, sequence(), snapshot.commitId(), newTags.get(), length, List.of(), reached));
     }
 
     /** Sends all that is left; false when the credit does not suffice. */
@@ -168,7 +174,9 @@ final class SupplyStream implements ChangeCursor.Sink {
 
     /** What was sent so far is closed by a CUT. */
     void cut() {
-        tally.cut(number);
+        tally.closed(documents, bytes);
+        documents = 0;
+        bytes = 0;
         if (number == 0) {
             echoes.cut();
         }

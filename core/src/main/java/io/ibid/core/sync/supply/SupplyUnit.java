@@ -4,6 +4,8 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import java.util.Collections;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,9 @@ final class SupplyUnit {
 
     private boolean isRepeated;
     private Message.@Nullable Cut unanswered;
-    private final TreeMap<DocumentKey, Integer> needs = new TreeMap<>();
+    /** How often each document was needed. */
+    private Map<DocumentKey, Integer> needs = Collections.emptyMap();
+
     private long needed;
 
     void begun(long nowMs) {
@@ -71,13 +75,14 @@ final class SupplyUnit {
             throw new ProtocolException("ACK of " + ack.commit() + ", but the CUT was of " + cut.commit());
         }
         unanswered = null;
-        needs.clear();
+        needs = Collections.emptyMap();
         needed = 0;
     }
 
     /** @param sent how many documents the unit has carried so far, those that were needed before counted again */
     void on(Message.Need need, long sent) {
         answered("NEED");
+        needs = needs.isEmpty() ? new TreeMap<>() : needs;
         needed += need.documents().size();
         if (needed > sent) {
             throw new ProtocolException(

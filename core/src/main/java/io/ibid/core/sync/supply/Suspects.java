@@ -6,7 +6,9 @@ import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.wire.Holding;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,9 +23,9 @@ final class Suspects {
     private final SessionKey key;
     private @Nullable ItemHash hash;
     private final boolean asksNobody;
-    private final SortedMap<String, TreeSet<DocumentKey>> waiting = new TreeMap<>();
+    private SortedMap<String, TreeSet<DocumentKey>> waiting = Collections.emptySortedMap();
     private int size;
-    private final SortedMap<String, HashFilter> held = new TreeMap<>();
+    private Map<String, HashFilter> held = Collections.emptyMap();
 
     /** @param asksNobody what the design does not do; the suite must notice */
     Suspects(OutwardGate gate, SessionKey key, boolean asksNobody) {
@@ -41,6 +43,7 @@ final class Suspects {
         if (known != null) {
             return known.mayContain(hash(key));
         }
+        waiting = waiting.isEmpty() ? new TreeMap<>() : waiting;
         if (waiting.computeIfAbsent(key.collection(), name -> new TreeSet<>()).add(key)) {
             size++;
         }
@@ -65,11 +68,13 @@ final class Suspects {
 
     /** The partner has told what it holds of a collection: those that it may hold of the ones that have come up since it was asked. */
     List<DocumentKey> answered(String collection, HashFilter filter) {
+        held = held.isEmpty() ? new TreeMap<>() : held;
         held.put(collection, filter);
-        TreeSet<DocumentKey> more = waiting.remove(collection);
+        TreeSet<DocumentKey> more = waiting.get(collection);
         if (more == null) {
             return List.of();
         }
+        waiting.remove(collection);
         size -= more.size();
         return heldOf(more, filter);
     }
@@ -95,6 +100,6 @@ final class Suspects {
 
     /** A CUT: what the partner holds from then on is known from watching. */
     void cut() {
-        held.clear();
+        held = Collections.emptyMap();
     }
 }

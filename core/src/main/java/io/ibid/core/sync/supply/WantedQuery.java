@@ -1,6 +1,7 @@
 package io.ibid.core.sync.supply;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.reconcile.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /** One query of a partner, and up to which commit the partner has what it selects. Loop only. */
@@ -18,6 +19,11 @@ final class WantedQuery {
     boolean isReconciling;
 
     boolean wasReconciled;
+    /** What the partner has of it, said while another query was looked up. */
+    @Nullable
+    Fingerprint opened;
+    /** When it may be compared again while it is complete. */
+    long comparableFromMs = Long.MIN_VALUE;
 
     /**
      * @param since the commit of ours up to which the partner has what the query selects, 0 for nothing

@@ -46,6 +46,15 @@ public enum FaultCode {
         return needsSomebody() && this != AUTH;
     }
 
+    /** Whether the partner's row shows it as its last error. */
+    public boolean isShown(boolean byPartner) {
+        return switch (this) {
+            case DUPLICATE, STOPPING -> false;
+            case BUSY -> true;
+            case VERSION, DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> byPartner;
+        };
+    }
+
     /** Whether only a partner that breaks the rules can have caused it. */
     public boolean isViolation() {
         return switch (this) {

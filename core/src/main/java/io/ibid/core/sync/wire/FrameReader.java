@@ -22,7 +22,8 @@ public final class FrameReader {
     private ByteReader in = new ByteReader(new byte[0]);
     private @Nullable Long hlc;
     private @Nullable VocabularyReader words;
-    private final @Nullable LaneReader[] lanes = new LaneReader[Limits.LANES];
+    private ByLane<LaneReader> lanes = new ByLane<>();
+
     private long previousSupplied;
     private long previousAcked;
     private long previousRevision;
@@ -46,17 +47,14 @@ public final class FrameReader {
     }
 
     private void forget() {
-        if (words != null) {
-            words.clear();
-        }
-        for (LaneReader lane : lanes) {
-            if (lane != null) {
-                if (lane.isInsideEntry()) {
-                    throw new ProtocolException("a frame starts its dictionaries empty inside an entry");
-                }
-                lane.words.clear();
+        for (int lane = 0; lane < Limits.LANES; lane++) {
+            LaneReader reader = lanes.find(lane);
+            if (reader != null && reader.isInsideEntry()) {
+                throw new ProtocolException("a frame starts its dictionaries empty inside an entry");
             }
         }
+        lanes = new ByLane<>();
+        words = null;
     }
 
     /** What a first frame says behind its HELLO to those who are asked about the connection; empty when it says nothing. */
@@ -98,7 +96,7 @@ public final class FrameReader {
     }
 
     private Message read(MessageType type) {
-        if (words == null && type != MessageType.HELLO && type != MessageType.ERROR && type != MessageType.PING) {
+        if (hlc == null && type != MessageType.HELLO && type != MessageType.ERROR && type != MessageType.PING) {
             throw new ProtocolException(type + " before HELLO");
         }
         return switch (type) {
@@ -154,7 +152,6 @@ public final class FrameReader {
         long ttl = positive();
         byte[] credential = in.bytes(in.varint(Limits.CREDENTIAL_BYTES_MAX));
         hlc = clock;
-        words = new VocabularyReader(clock);
         previousSupplied = head;
         return new Message.Hello(
                 protocol,
@@ -251,14 +248,7 @@ public final class FrameReader {
         Message.Milestone reached = (flags & MessageType.CHUNK_REACHED) != 0 ? milestone() : null;
         byte[] bytes = in.blob();
         int lane = flags & MessageType.LANE_MASK;
-        LaneReader reader = lanes[lane];
-        if (reader == null) {
-            if (hlc == null) {
-                throw new AssertionError("a lane before HELLO");
-            }
-            reader = new LaneReader(new VocabularyReader(hlc), ablation);
-            lanes[lane] = reader;
-        }
+        LaneReader reader = lanes.get(lane, number -> new LaneReader(vocabulary(), ablation));
         reader.sequence++;
         return new Message.Chunk(
                 lane, reader.sequence, commit(previousSupplied), tags, bytes.length, reader.feed(bytes), reached);
@@ -296,7 +286,7 @@ public final class FrameReader {
 
     /** A CUT always closes what its lanes have sent so far; an entry that is not complete cannot belong to a unit. */
     private long cutSequence(int lane) {
-        LaneReader reader = lanes[lane];
+        LaneReader reader = lanes.find(lane);
         if (reader == null) {
             return 0;
         }
@@ -360,10 +350,19 @@ public final class FrameReader {
     }
 
     private VocabularyReader words() {
-        if (words == null) {
+        VocabularyReader now = words;
+        if (now == null) {
+            now = vocabulary();
+            words = now;
+        }
+        return now;
+    }
+
+    private VocabularyReader vocabulary() {
+        if (hlc == null) {
             throw new AssertionError("a dictionary before HELLO");
         }
-        return words;
+        return new VocabularyReader(hlc);
     }
 
     private boolean flag() {

@@ -22,10 +22,12 @@ public final class FrameWriter {
     static final int HEADER_BYTES = 2;
 
     private ByteWriter out = new ByteWriter();
-    private final VocabularyWriter words;
+    /** For messages between the lanes. */
+    private @Nullable VocabularyWriter words;
+
     private final long hlc;
-    private final @Nullable LaneWriter[] lanes = new LaneWriter[Limits.LANES];
-    private final VocabularyWriter[] laneWords = new VocabularyWriter[Limits.LANES];
+    private ByLane<LaneWriter> lanes = new ByLane<>();
+
     private boolean isFresh;
     private long previousSupplied;
     private long previousAcked;
@@ -37,18 +39,26 @@ public final class FrameWriter {
      */
     public FrameWriter(long hlc) {
         this.hlc = hlc;
-        this.words = new VocabularyWriter(hlc);
     }
 
     /** The lane's stream of entries. */
     public LaneWriter lane(int lane) {
-        LaneWriter writer = lanes[lane];
-        if (writer == null) {
-            laneWords[lane] = new VocabularyWriter(hlc);
-            writer = new LaneWriter(laneWords[lane]);
-            lanes[lane] = writer;
+        return lanes.get(lane, number -> new LaneWriter(new VocabularyWriter(hlc)));
+    }
+
+    /** Bytes of the lane's stream that no CHUNK has taken yet. */
+    public int pending(int lane) {
+        LaneWriter writer = lanes.find(lane);
+        return writer == null ? 0 : writer.pending();
+    }
+
+    private VocabularyWriter words() {
+        VocabularyWriter now = words;
+        if (now == null) {
+            now = new VocabularyWriter(hlc);
+            words = now;
         }
-        return writer;
+        return now;
     }
 
     /** Bytes of the frame so far, 0 when nothing was added. */
@@ -56,35 +66,24 @@ public final class FrameWriter {
         return out.size();
     }
 
-    /** Whether no dictionary holds anything. */
+    /** Whether there are no dictionaries. */
     public boolean isForgotten() {
-        boolean isEmpty = words.isEmpty();
-        for (VocabularyWriter lane : laneWords) {
-            isEmpty &= lane == null || lane.isEmpty();
-        }
-        return isEmpty;
+        return words == null && lanes.isEmpty();
     }
 
-    /** Empties the dictionaries and gives back what frames were written in, to save memory at both ends. Only between frames, and when no lane has bytes pending. */
+    /** Drops the dictionaries and what frames were written in, to save memory at both ends. Only between frames, and when no lane has bytes pending. */
     public void forget() {
         if (out.size() > 0) {
             throw new AssertionError("the dictionaries cannot start empty inside a frame");
         }
-        for (LaneWriter lane : lanes) {
-            if (lane != null && lane.pending() > 0) {
+        for (int lane = 0; lane < Limits.LANES; lane++) {
+            if (pending(lane) > 0) {
                 throw new AssertionError("the dictionaries cannot start empty inside an entry");
             }
-            if (lane != null) {
-                lane.trim();
-            }
         }
-        out = new ByteWriter();
-        words.clear();
-        for (VocabularyWriter lane : laneWords) {
-            if (lane != null) {
-                lane.clear();
-            }
-        }
+        out = new ByteWriter(0);
+        words = null;
+        lanes = new ByLane<>();
         isFresh = true;
     }
 
@@ -121,10 +120,10 @@ public final class FrameWriter {
             }
             case Message.Recon m -> {
                 out.varint(m.query());
-                ReconcilingCodec.write(out, words, m.step());
+                ReconcilingCodec.write(out, words(), m.step());
             }
             case Message.Held m -> {
-                words.collection(out, m.collection());
+                words().collection(out, m.collection());
                 HoldingCodec.write(out, m.holding());
             }
             case Message.Chunk m -> chunk(m);
@@ -207,7 +206,7 @@ public final class FrameWriter {
         Message.Milestone reached = download.reached();
         out.varint(reached.commit()).u8(reached.document() == null ? 0 : 1);
         if (reached.document() != null) {
-            words.document(out, reached.document());
+            words().document(out, reached.document());
         }
         out.varint(reached.readAt()).fixed32(reached.chain());
         if (download.tags().isEmpty()) {
@@ -232,7 +231,7 @@ public final class FrameWriter {
         tags(m.tags());
         if (reached != null && reached.document() != null) {
             out.varint(m.readAt() - reached.commit());
-            words.document(out, reached.document());
+            words().document(out, reached.document());
             out.fixed32(reached.chain());
         }
         out.blob(lane(m.lane()).take(m.length()));
@@ -259,15 +258,15 @@ public final class FrameWriter {
     private void need(List<Message.Wanted> wanted) {
         out.varint(wanted.size());
         for (Message.Wanted document : wanted) {
-            words.document(out, document.key());
+            words().document(out, document.key());
             VersionVector vector = document.vector();
-            words.vector(out, vector);
+            words().vector(out, vector);
         }
     }
 
     private void documents(List<DocumentKey> keys) {
         out.varint(keys.size());
-        keys.forEach(key -> words.document(out, key));
+        keys.forEach(key -> words().document(out, key));
     }
 
     private void numbers(List<Long> numbers) {

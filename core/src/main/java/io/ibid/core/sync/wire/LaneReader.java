@@ -10,7 +10,6 @@ import java.util.List;
 final class LaneReader {
     private static final int LENGTH_BYTES_MAX = 4;
 
-    final VocabularyReader words;
     private final EntryReader entries;
     private final boolean looksAtSizesLate;
     private byte[] carried = new byte[0];
@@ -19,7 +18,6 @@ final class LaneReader {
 
     /** @param ablation rules to leave out */
     LaneReader(VocabularyReader words, Ablation ablation) {
-        this.words = words;
         this.entries = new EntryReader(words, ablation);
         this.looksAtSizesLate = ablation.has(Ablation.Switch.NOLIMIT);
     }

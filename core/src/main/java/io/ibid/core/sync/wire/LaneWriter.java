@@ -20,6 +20,13 @@ public final class LaneWriter {
         this.entries = new EntryWriter(words);
     }
 
+    /** Whether the change is small enough for the protocol, whatever the dictionaries hold. */
+    public static boolean fits(DocumentKey key, Delta delta) {
+        ByteWriter alone = new ByteWriter();
+        new EntryWriter(new VocabularyWriter(0)).write(alone, key, delta);
+        return alone.size() <= Limits.ENTRY_BYTES_MAX;
+    }
+
     /**
      * Appends one document's change to the stream.
      *
@@ -69,14 +76,6 @@ public final class LaneWriter {
         }
         System.arraycopy(bytes, 0, stream, end, bytes.length);
         end += bytes.length;
-    }
-
-    /** Gives back the memory that a silence does not need. */
-    void trim() {
-        entry = new ByteWriter();
-        stream = new byte[0];
-        start = 0;
-        end = 0;
     }
 
     /** Bytes that wait to be taken. */

@@ -66,11 +66,4 @@ final class Ring<T> {
         }
         return value;
     }
-
-    void clear() {
-        numberByValue = Collections.emptyMap();
-        values = NOTHING;
-        used = 0;
-        next = 0;
-    }
 }

@@ -16,23 +16,12 @@ final class VocabularyReader {
     private final Ring<String> collections = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
     private final Ring<Path> paths = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
     private final Ring<Named> documents = new Ring<>(Limits.DOCUMENTS_MAX);
-    private final long firstHlc;
     private long previousHlc;
     private long previousFloor;
 
     VocabularyReader(long firstHlc) {
-        this.firstHlc = firstHlc;
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
-    }
-
-    void clear() {
-        actors.clear();
-        collections.clear();
-        paths.clear();
-        documents.clear();
-        previousHlc = firstHlc;
-        previousFloor = firstHlc;
     }
 
     long hlc(ByteReader in) {

@@ -18,30 +18,12 @@ final class VocabularyWriter {
     private final Ring<Path> paths = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
     private final Ring<DocumentKey> documents = new Ring<>(Limits.DOCUMENTS_MAX);
     private final Ring<Named> named = new Ring<>(Limits.DOCUMENTS_MAX);
-    private final long firstHlc;
     private long previousHlc;
     private long previousFloor;
-    private boolean empty = true;
 
     VocabularyWriter(long firstHlc) {
-        this.firstHlc = firstHlc;
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
-    }
-
-    void clear() {
-        actors.clear();
-        collections.clear();
-        paths.clear();
-        documents.clear();
-        named.clear();
-        previousHlc = firstHlc;
-        previousFloor = firstHlc;
-        empty = true;
-    }
-
-    boolean isEmpty() {
-        return empty;
     }
 
     /** A time as its distance to the one before in the stream. */
@@ -71,7 +53,6 @@ final class VocabularyWriter {
         if (actors.numberOf(actor) == 0) {
             out.fixed64(actor.high()).fixed64(actor.low());
             actors.add(actor, true);
-            empty = false;
         }
     }
 
@@ -96,7 +77,6 @@ final class VocabularyWriter {
             out.text(collection);
             if (out.size() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
                 collections.add(collection, true);
-                empty = false;
             }
         }
     }
@@ -109,7 +89,6 @@ final class VocabularyWriter {
             CellCodec.writePath(out, path);
             if (out.size() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
                 paths.add(path, true);
-                empty = false;
             }
         }
     }
@@ -128,7 +107,6 @@ final class VocabularyWriter {
         if (id.length <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
             documents.add(key, true);
             named.add(document, false);
-            empty = false;
         }
         return document;
     }

@@ -1,4 +1,4 @@
-package io.ibid.core.sync.supply;
+package io.ibid.core.sync.direction;
 
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * stands just before them, and one edit should not cost it a walk through the index. Unlike the index it may name a document more than
  * once. Loop only.
  */
-final class FreshChanges {
+public final class FreshChanges {
     private static final int ENTRIES_MAX = 64;
 
     private List<ChangeEntry> entries = new ArrayList<>();
@@ -22,7 +22,7 @@ final class FreshChanges {
     private long upTo;
 
     /** A commit was published. */
-    void add(Commit commit) {
+    public void add(Commit commit) {
         if (commit.id() != upTo + 1) {
             startBehind(commit.id() - 1);
         }
@@ -54,12 +54,12 @@ final class FreshChanges {
     }
 
     /** Whether they are all that the index has between the two commits. */
-    boolean lead(long after, long head) {
+    public boolean lead(long after, long head) {
         return from <= after && head == upTo;
     }
 
     /** Those behind a commit, in the order of the index. They stay. */
-    List<ChangeEntry> after(long commit) {
+    public List<ChangeEntry> after(long commit) {
         int first = entries.size();
         while (first > 0 && entries.get(first - 1).commit() > commit) {
             first--;

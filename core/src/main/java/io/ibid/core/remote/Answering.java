@@ -1,0 +1,115 @@
+package io.ibid.core.remote;
+
+import io.ibid.core.error.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What one neighbour asks this device, and the answers on their way. Loop only. */
+final class Answering {
+    private static final int PART_BYTES = 64 << 10;
+
+    /** Answers that are made or sent at the same time; each may take megabytes. */
+    private static final int ANSWERS_AT_ONCE = 2;
+
+    /** An answer waits while so much is queued: documents need the link too. */
+    private static final long QUEUED_BYTES_MAX = 128 << 10;
+
+    private final RemoteQueries queries;
+    private final Neighbour neighbour;
+    private final Deque<RemoteMessage.Ask> queue = new ArrayDeque<>();
+    private final SortedMap<Long, Runnable> answering = new TreeMap<>();
+    private final Deque<Sending> sending = new ArrayDeque<>();
+
+    /** An answer of ours that is on its way. */
+    private static final class Sending {
+        private final long number;
+        private final byte[] body;
+        private int sent;
+
+        private Sending(long number, byte[] body) {
+            this.number = number;
+            this.body = body;
+        }
+    }
+
+    Answering(RemoteQueries queries, Neighbour neighbour) {
+        this.queries = queries;
+        this.neighbour = neighbour;
+    }
+
+    void admit(RemoteMessage.Ask question) {
+        if (!neighbour.isServer() || !neighbour.isDialled()) {
+            refuse(question.number(), "this device answers only the servers that it has dialled");
+        } else if (queue.size() >= queries.waitingMax()) {
+            refuse(question.number(), "too many questions wait at this device");
+        } else {
+            queue.add(question);
+            answerNext();
+        }
+    }
+
+    private void refuse(long number, String why) {
+        refuse(number, new Reply.Refused(ErrorCode.QUERY_UNSUPPORTED.text(), why));
+    }
+
+    private void answerNext() {
+        while (!queue.isEmpty() && answering.size() + sending.size() < ANSWERS_AT_ONCE) {
+            RemoteMessage.Ask next = queue.remove();
+            long number = next.number();
+            // Put in before it begins, so that an answer within the call finds it.
+            answering.put(number, () -> {});
+            Runnable cancel = queries.respondent().begin(next.question(), reply -> answered(number, reply));
+            answering.replace(number, cancel);
+        }
+    }
+
+    private void answered(long number, Reply reply) {
+        if (answering.remove(number) != null) {
+            switch (reply) {
+                case Reply.Answered(byte[] body) -> sending.add(new Sending(number, body));
+                case Reply.Refused refused -> refuse(number, refused);
+            }
+            pump();
+        }
+    }
+
+    void cancel(long number) {
+        queue.removeIf(question -> question.number() == number);
+        Runnable cancel = answering.remove(number);
+        if (cancel != null) {
+            cancel.run();
+        }
+        sending.removeIf(answer -> answer.number == number);
+        answerNext();
+    }
+
+    private void refuse(long number, Reply.Refused reply) {
+        neighbour.send(RemoteCodec.frame(new RemoteMessage.Refuse(number, reply)));
+    }
+
+    void pump() {
+        while (!sending.isEmpty() && neighbour.queuedBytes() < QUEUED_BYTES_MAX) {
+            Sending answer = sending.getFirst();
+            int end = Math.min(answer.body.length, answer.sent + PART_BYTES);
+            boolean isLast = end == answer.body.length;
+            neighbour.send(RemoteCodec.frame(
+                    new RemoteMessage.Part(answer.number, isLast, Arrays.copyOfRange(answer.body, answer.sent, end))));
+            answer.sent = end;
+            if (isLast) {
+                sending.removeFirst();
+            }
+        }
+        answerNext();
+    }
+
+    void close() {
+        List.copyOf(answering.values()).forEach(Runnable::run);
+        queue.clear();
+        answering.clear();
+        sending.clear();
+    }
+}

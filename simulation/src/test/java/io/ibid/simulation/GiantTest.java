@@ -1,0 +1,59 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is kept. */
+class GiantTest extends SessionScene {
+    private static final int DEVICES = 5;
+
+    @Test
+    void a_document_that_is_too_large_to_be_sent_holds_up_nothing_else_and_comes_when_it_has_shrunk() {
+        server = lab.peer(true);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "giant", "x", 1));
+        List<SimulatedPeer> devices = new ArrayList<>();
+        for (int i = 0; i < DEVICES; i++) {
+            SimulatedPeer one = lab.peer(false);
+            devices.add(one);
+            lab.start(one, List.of(server), CARS);
+        }
+        lab.run(1_000);
+        for (SimulatedPeer one : devices) {
+            one.die(false);
+            lab.start(one, List.of(), CARS);
+            String photo = one.address().repeat((4 << 20) / one.address().length());
+            lab.write(one, t -> Lab.set(t, "cars", "giant", "photo", photo));
+        }
+        for (SimulatedPeer one : devices) {
+            one.die(false);
+            lab.start(one, List.of(server));
+            lab.run(1_000);
+            one.die(false);
+        }
+
+        device = lab.peer(false);
+        lab.start(device, List.of(server), CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "other", "x", 2));
+        lab.run(2_000);
+        assertThat(Lab.field(device, "cars", "other", "x")).isEqualTo("2");
+        assertThat(Lab.field(device, "cars", "giant", "x")).isEqualTo("nothing");
+        assertThat(Lab.row(server, "sync_peers", device.peerKey().toString())
+                        .get("last_error")
+                        .toString())
+                .contains("giant", "cannot be sent");
+
+        lab.write(server, t -> Lab.set(t, "cars", "giant", "x", 3));
+        lab.run(1_000);
+        assertThat(Lab.field(device, "cars", "giant", "x")).isEqualTo("nothing");
+
+        lab.write(server, t -> Lab.set(t, "cars", "giant", "photo", "small"));
+        lab.run(2_000);
+        assertThat(Lab.field(device, "cars", "giant", "photo")).isEqualTo("small");
+        assertThat(Lab.field(device, "cars", "giant", "x")).isEqualTo("3");
+        assertThat(lab.labels()).doesNotContain("ERROR");
+    }
+}

@@ -1,0 +1,135 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a receiver does not take is counted and named, so that nobody's writes are missing without a word. */
+class RefusalTest extends SessionScene {
+    private static final long HOUR_MS = 3_600_000;
+
+    private static Value refused(SimulatedPeer here, SimulatedPeer partner, String reason) {
+        return ((Value.Struct) Lab.row(here, "sync_peers", partner.peerKey().toString())
+                        .get("refused"))
+                .get(reason);
+    }
+
+    private static String lastError(SimulatedPeer here, SimulatedPeer partner) {
+        return Lab.row(here, "sync_peers", partner.peerKey().toString())
+                .get("last_error")
+                .toString();
+    }
+
+    /** The device writes one document in time and two when its clock is two hours ahead. */
+    private void writeAhead() {
+        connect();
+        lab.write(device, t -> Lab.insert(t, "cars", "now", "x", 1));
+        device.jumpClock(2 * HOUR_MS);
+        lab.write(device, t -> Lab.insert(t, "cars", "far", "x", 1));
+        lab.write(device, t -> Lab.insert(t, "cars", "farther", "x", 1));
+        lab.run(2_000);
+    }
+
+    @Test
+    void a_server_refuses_what_a_device_writes_two_hours_ahead_and_says_so() {
+        writeAhead();
+        assertThat(Lab.knows(server, "cars", "now")).isTrue();
+        assertThat(Lab.knows(server, "cars", "far")).isFalse();
+        assertThat(refused(server, device, "clock")).isEqualTo(Value.of(2));
+        assertThat(refused(server, device, "permission")).isEqualTo(Value.of(0));
+        assertThat(Lab.process(server).database().sync().causalGaps()).containsEntry("cars", 2L);
+        assertThat(lastError(server, device)).contains("document far in cars", "ahead of the clock here");
+    }
+
+    @Test
+    void it_asks_for_them_no_more_in_this_session_and_the_session_goes_on() {
+        writeAhead();
+        lab.sent.clear();
+        lab.write(server, t -> Lab.insert(t, "cars", "answer", "x", 1));
+        lab.run(60_000);
+        assertThat(Lab.knows(device, "cars", "answer")).isTrue();
+        assertThat(lab.labels()).doesNotContain("NEED", "RECON", "ERROR");
+        assertThat(refused(server, device, "clock")).isEqualTo(Value.of(2));
+    }
+
+    @Test
+    void it_gets_them_with_the_daily_comparison_once_their_time_has_come() {
+        writeAhead();
+        server.die(false);
+        lab.run(26 * HOUR_MS);
+        lab.start(server, List.of());
+        lab.run(60_000);
+        assertThat(Lab.knows(server, "cars", "far")).isTrue();
+        assertThat(Lab.knows(server, "cars", "farther")).isTrue();
+    }
+
+    @Test
+    void it_gets_one_that_changes_again_when_the_time_has_caught_up_with_the_device() {
+        writeAhead();
+        device.jumpClock(-2 * HOUR_MS);
+        lab.write(device, t -> Lab.set(t, "cars", "far", "x", 2));
+        lab.run(2_000);
+        assertThat(Lab.knows(server, "cars", "far")).isFalse();
+        lab.run(2 * HOUR_MS);
+        lab.write(device, t -> Lab.set(t, "cars", "far", "x", 3));
+        lab.run(2_000);
+        assertThat(Lab.field(server, "cars", "far", "x")).isEqualTo("3");
+        assertThat(Lab.knows(server, "cars", "farther")).isFalse();
+    }
+
+    @Test
+    void another_device_takes_them() {
+        writeAhead();
+        SimulatedPeer other = lab.peer(false);
+        lab.start(other, List.of(device), CARS);
+        lab.run(2_000);
+        assertThat(Lab.knows(other, "cars", "far")).isTrue();
+        assertThat(refused(other, device, "clock")).isEqualTo(Value.of(0));
+    }
+
+    @Test
+    void what_a_partner_may_not_write_is_counted_and_named() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        DocumentKey key = new DocumentKey("cars", DocumentId.of(Value.of("secret")));
+        server.guard(new Forbidden(key, null, server.peerKey()));
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        lab.write(device, t -> {
+            Lab.insert(t, "cars", "secret", "x", 1);
+            Lab.insert(t, "cars", "open", "x", 1);
+        });
+        lab.run(2_000);
+        assertThat(Lab.knows(server, "cars", "open")).isTrue();
+        assertThat(Lab.knows(server, "cars", "secret")).isFalse();
+        assertThat(refused(server, device, "permission")).isEqualTo(Value.of(1));
+        assertThat(lastError(server, device)).contains("document secret in cars", "may not write");
+    }
+
+    private void meetWithClockAhead(long ms) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        device.jumpClock(ms);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        lab.run(1_000);
+    }
+
+    @Test
+    void partners_whose_clocks_are_more_than_five_minutes_apart_are_told_at_the_greeting() {
+        meetWithClockAhead(2 * HOUR_MS);
+        assertThat(lastError(server, device)).contains("its clock is 120 minutes ahead of the one here");
+        assertThat(lastError(device, server)).contains("its clock is 120 minutes behind the one here");
+    }
+
+    @Test
+    void less_than_five_minutes_are_no_reason_to_worry() {
+        meetWithClockAhead(4 * 60_000);
+        assertThat(Lab.row(server, "sync_peers", device.peerKey().toString()).get("last_error"))
+                .isEqualTo(Value.NULL);
+    }
+}

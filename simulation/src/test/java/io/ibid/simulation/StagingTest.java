@@ -1,0 +1,89 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What has arrived and is not whole yet takes bounded room, however many partners send it. */
+class StagingTest extends SessionScene {
+    private static final String BIKES = "SELECT * FROM `bikes`";
+    private static final int DOCUMENTS = 300;
+
+    private final List<SimulatedPeer> suppliers = new ArrayList<>();
+
+    /** A device that has the cars of some suppliers. */
+    private void connectSuppliers(int count, long stagingBytesMax) {
+        device = lab.peer(false);
+        device.stagingBytesMax = stagingBytesMax;
+        for (int i = 0; i < count; i++) {
+            SimulatedPeer supplier = lab.peer(false);
+            suppliers.add(supplier);
+            lab.start(supplier, List.of());
+            lab.write(supplier, t -> Lab.insert(t, "cars", "first", "x", 1));
+        }
+        lab.start(device, suppliers, CARS);
+        lab.run(3_000);
+    }
+
+    private void insertBikes(SimulatedPeer supplier, int documentBytes) {
+        lab.write(supplier, t -> {
+            for (int i = 0; i < DOCUMENTS; i++) {
+                Lab.insert(t, "bikes", bike(supplier, i), "text", "x".repeat(documentBytes));
+            }
+        });
+    }
+
+    private static String bike(SimulatedPeer supplier, int number) {
+        return supplier.address() + "-" + number;
+    }
+
+    private long complete() {
+        return suppliers.stream()
+                .filter(supplier -> Lab.knows(device, "bikes", bike(supplier, 0))
+                        && Lab.knows(device, "bikes", bike(supplier, DOCUMENTS - 1)))
+                .count();
+    }
+
+    @Test
+    void downloads_end_one_after_the_other_when_not_all_of_them_can_be_staged() {
+        lab = new Lab(0, 16 << 10, 256 << 20);
+        connectSuppliers(5, 800_000);
+        suppliers.forEach(supplier -> insertBikes(supplier, 1_000));
+        lab.subscribe(device, BIKES);
+        int most = 0;
+        int changes = 0;
+        for (int i = 0; i < 2_000 && complete() < suppliers.size(); i++) {
+            lab.run(5);
+            most = Math.max(most, Lab.process(device).stagedEntries());
+            if (i % 100 == 50) {
+                String id = "change" + changes++;
+                lab.write(suppliers.get(changes % 5), t -> Lab.insert(t, "cars", id, "x", 1));
+                lab.run(100);
+                assertThat(Lab.knows(device, "cars", id))
+                        .as("a change meanwhile")
+                        .isTrue();
+            }
+        }
+        assertThat(complete()).isEqualTo(suppliers.size());
+        assertThat(changes).isPositive();
+        assertThat(most).as("documents staged at a time").isBetween(DOCUMENTS, 900);
+    }
+
+    /** Two transactions of 8 MB, each 160 seconds under way, and room for one. */
+    @Test
+    void a_partner_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others() {
+        lab = Lab.slow(50_000);
+        connectSuppliers(2, 8_500_000);
+        lab.subscribe(device, BIKES);
+        lab.run(10_000);
+        lab.sent.clear();
+        suppliers.forEach(supplier -> insertBikes(supplier, 27_000));
+        lab.run(180_000);
+        assertThat(lab.labels()).contains("ERROR");
+        assertThat(complete()).isEqualTo(1);
+        lab.run(600_000);
+        assertThat(complete()).isEqualTo(2);
+    }
+}
