@@ -30,14 +30,18 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     private final WriteOptions unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
+    private final ManifestMark manifest;
     private final Journal journal;
     private final long begin;
+    /** What RocksDB's files held when the manifest was marked last. */
+    private volatile long marked = -1;
 
     /** Brings in what the journal holds of earlier processes. */
-    JournalledWrites(Path directory, RocksDB database, Settings settings) throws IOException {
+    JournalledWrites(Path directory, RocksDB database, Settings settings, ManifestMark manifest) throws IOException {
         this.directory = directory;
         this.database = database;
         this.unlogged = settings.unlogged;
+        this.manifest = manifest;
         this.journal = new Journal(directory, settings.profile.writeBufferBytes / 2, FILES_MAX, this);
         try {
             if (!journal.recover(this::apply)) {
@@ -81,10 +85,17 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     @Override
     public long settled() {
         try {
-            byte[] position = database.get(onlyFiles, Reserved.POSITION);
-            return position == null ? 0 : ByteBuffer.wrap(position).getLong();
+            byte[] stored = database.get(onlyFiles, Reserved.POSITION);
+            long position = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+            if (position > marked) {
+                manifest.renew(); // before the journal lets go of it
+                marked = position;
+            }
+            return position;
         } catch (RocksDBException cause) {
             throw Failures.of(directory, "read", cause);
+        } catch (IOException cause) {
+            throw Failures.of(directory, "write to", cause);
         }
     }
 
@@ -107,6 +118,7 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     private void settleAll() throws IOException {
         apply(BatchForm.of(new Batch()), journal.next());
         settle();
+        manifest.renew();
         journal.clear();
     }
 

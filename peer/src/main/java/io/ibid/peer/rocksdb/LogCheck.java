@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -63,10 +62,8 @@ final class LogCheck {
      */
     static void check(Path directory) {
         try {
-            Path current = directory.resolve("CURRENT");
-            if (Files.exists(current)) {
-                String manifest =
-                        Files.readString(current, StandardCharsets.ISO_8859_1).strip();
+            if (Files.exists(directory.resolve("CURRENT"))) {
+                String manifest = ManifestMark.current(directory);
                 if (!MANIFEST.matcher(manifest).matches()) {
                     throw new IbidException(
                             ErrorCode.STORE_CORRUPT,

@@ -42,6 +42,8 @@ public final class RocksStorage implements Storage {
         this.directory = directory.toAbsolutePath().normalize();
         gate = new Gate("the store " + this.directory);
         prepareDirectory();
+        ManifestMark manifest = new ManifestMark(this.directory);
+        manifest.check();
         LogCheck.check(this.directory);
         NativeLibrary.load();
         settings = new Settings(profile);
@@ -52,7 +54,7 @@ public final class RocksStorage implements Storage {
             throw Failures.of(this.directory, "open", cause);
         }
         try {
-            writes = new JournalledWrites(this.directory, database, settings);
+            writes = new JournalledWrites(this.directory, database, settings, manifest);
         } catch (IOException | RuntimeException cause) {
             database.close();
             settings.close();

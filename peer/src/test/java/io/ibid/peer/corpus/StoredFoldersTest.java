@@ -3,12 +3,17 @@ package io.ibid.peer.corpus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.sync.Subscription;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,24 +43,36 @@ class StoredFoldersTest {
     private static final String DATABASE = "kept";
     private static final String DEFINED = "COLLECTION things (n COUNTER, m PN_COUNTER, map MAP)";
 
+    /** More than one chunk, so that it has a file of its own. */
+    private static final String LIGHT = "all the light there was ".repeat(4_000);
+
+    private static final String PHOTOS = "SELECT * FROM COLLECTION photos (image ATTACHMENT)";
+
     private static final List<String> QUESTIONS = List.of(
             "SELECT * FROM " + DEFINED + " ORDER BY _id",
             "SELECT * FROM received ORDER BY _id",
             "SELECT _id FROM things WHERE map.b > 1 ORDER BY _id",
             "SELECT name FROM system:collections ORDER BY name",
             "SELECT _id, fields FROM system:indexes ORDER BY _id",
-            "SELECT is_ditto_server, documents.synced_up_to_local_commit_id AS acked FROM system:data_sync_info");
+            "SELECT is_ditto_server, documents.synced_up_to_local_commit_id AS acked FROM system:data_sync_info",
+            PHOTOS);
 
     @TempDir
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"2026-11"})
+    @ValueSource(strings = {"2026-11", "2026-12"})
     void what_an_earlier_version_has_stored_is_there_and_goes_on(String name) throws IOException {
         unzip(name);
         Path data = folder.resolve(DATABASE);
+        String answered = resource(name + ".txt");
+        List<String> questions =
+                answered.lines().filter(line -> !line.startsWith(" ")).toList();
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(data, DATABASE))) {
-            assertThat(answers(database)).isEqualTo(resource(name + ".txt"));
+            assertThat(answers(database, questions)).isEqualTo(answered);
+            if (questions.contains(PHOTOS)) {
+                assertThat(contentOfThePhoto(database)).isEqualTo(LIGHT);
+            }
             execute(database, "UPDATE " + DEFINED + " APPLY n INCREMENT BY 5 WHERE _id = 'counted'");
             execute(database, "INSERT INTO things DOCUMENTS ({'_id': 'deleted', 'again': true})");
         }
@@ -70,6 +87,7 @@ class StoredFoldersTest {
             }
             assertThat(rows(other, all)).contains("{\"_id\":\"deleted\",\"again\":true}");
         }
+        assertThat(Inspection.run(DatabaseOptions.peer(data, DATABASE))).isEmpty();
     }
 
     /** Makes a folder of this version, and what it answers. */
@@ -80,6 +98,7 @@ class StoredFoldersTest {
         try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), DATABASE));
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(data, DATABASE))) {
             database.subscribe("SELECT * FROM received", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
+            Subscription parked = database.subscribe("SELECT * FROM parked", Value.Struct.EMPTY);
             execute(database, "CREATE INDEX by_b ON things (map.b)");
             execute(
                     database,
@@ -94,13 +113,20 @@ class StoredFoldersTest {
             execute(database, "UPDATE " + DEFINED + " APPLY n INCREMENT BY 41 WHERE _id = 'counted'");
             execute(database, "UPDATE " + DEFINED + " APPLY m PN_INCREMENT BY 2 WHERE _id = 'counted'");
             execute(database, "DELETE FROM things WHERE _id = 'deleted'");
+            takeAPhoto(database);
             server.startSync(List.of("127.0.0.1:0"), List.of());
-            execute(server, "INSERT INTO received DOCUMENTS ({'_id': 'r1', 'from': 'server'}), ({'_id': 'r2'})");
+            execute(
+                    server,
+                    "INSERT INTO received DOCUMENTS ({'_id': 'r1', 'from': 'server'}), ({'_id': 'r2'}), ({'_id': 'r3'})");
+            execute(server, "INSERT INTO parked DOCUMENTS ({'_id': 'p'})");
             database.startSync(List.of(), server.listening());
-            while (rows(database, "SELECT * FROM received").size() < 2
+            while (rows(database, "SELECT * FROM received").size() < 3
+                    || rows(database, "SELECT * FROM parked").isEmpty()
                     || rows(server, "SELECT * FROM things").size() < 6) {
                 sleep();
             }
+            parked.close();
+            execute(server, "DELETE FROM received WHERE _id = 'r3'");
             execute(server, "UPDATE received SET late = 1 WHERE _id = 'r2'");
             while (rows(database, "SELECT * FROM received WHERE late = 1").isEmpty()) {
                 sleep();
@@ -111,14 +137,33 @@ class StoredFoldersTest {
         String name = System.getProperty("ibid.corpus.folder");
         Path resources = Path.of("src/test/resources/io/ibid/peer/corpus/folders");
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(data, DATABASE))) {
-            Files.writeString(resources.resolve(name + ".txt"), answers(database));
+            Files.writeString(resources.resolve(name + ".txt"), answers(database, QUESTIONS));
         }
         zip(data, resources.resolve(name + ".zip"));
     }
 
-    private static String answers(OpenDatabase database) {
+    private static void takeAPhoto(OpenDatabase database) {
+        byte[] light = LIGHT.getBytes(StandardCharsets.US_ASCII);
+        try (HeldContent photo = database.attachments().add(new ByteArrayInputStream(light))) {
+            execute(
+                    database,
+                    "INSERT INTO COLLECTION photos (image ATTACHMENT) DOCUMENTS ({'_id': 'p', 'image': {'id': '"
+                            + photo.id() + "', 'len': " + light.length + ", 'metadata': {}}})");
+        }
+    }
+
+    private static String contentOfThePhoto(OpenDatabase database) {
+        Value.Struct document = (Value.Struct) Json.parse(rows(database, PHOTOS).getFirst());
+        Value.Struct token = (Value.Struct) document.get("image");
+        AttachmentId id = AttachmentId.parse(((Value.Text) token.get("id")).value());
+        try (HeldContent photo = database.attachments().find(id).orElseThrow()) {
+            return new String(photo.read(0, (int) photo.length()), StandardCharsets.US_ASCII);
+        }
+    }
+
+    private static String answers(OpenDatabase database, List<String> questions) {
         StringBuilder answers = new StringBuilder();
-        for (String question : QUESTIONS) {
+        for (String question : questions) {
             answers.append(question).append('\n');
             rows(database, question)
                     .forEach(row -> answers.append("  ").append(row).append('\n'));

@@ -121,6 +121,8 @@ class HostilePeersTest {
             }
             partner.cut(1);
             assertThat(partner.await(Message.Ack.class).commit()).isEqualTo(1);
+            await(() -> rows(victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + partner.peerKey() + "'")
+                    .equals(List.of("{\"refused\":{\"clock\":0,\"permission\":0,\"subscription\":3}}")));
         }
         assertThat(rows(victim, "SELECT name FROM system:all_collections WHERE datasource = 'default'"))
                 .containsExactly("{\"name\":\"c\"}");

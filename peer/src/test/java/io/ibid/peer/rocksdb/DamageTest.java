@@ -140,6 +140,27 @@ final class DamageTest {
         flipEverywhere(file(original, "MANIFEST"), 100);
     }
 
+    /** RocksDB would take it for an older state of the store, and delete the tables that it does not name. */
+    @Test
+    void a_manifest_that_was_cut_off_is_refused_by_name() throws IOException {
+        writeFlushed();
+        Path manifest = file(original, "MANIFEST");
+        byte[] content = Files.readAllBytes(manifest);
+        for (int length = 0; length < content.length; length += 7) {
+            assertRefused(manifest, Arrays.copyOf(content, length));
+        }
+        assertRefused(manifest, Arrays.copyOf(content, content.length - 1));
+    }
+
+    @Test
+    void a_store_without_the_pointer_to_its_manifest_is_refused() throws IOException {
+        writeFlushed();
+        copy();
+        Files.delete(damaged.resolve("CURRENT"));
+        assertThatThrownBy(() -> new RocksStorage(damaged, Profile.SMALL)).hasMessageContaining("CURRENT is missing");
+        assertThat(only(damaged, ".sst")).exists();
+    }
+
     @Test
     void a_flipped_bit_in_the_pointer_to_the_manifest_loses_nothing_in_silence() throws IOException {
         writeFlushed();

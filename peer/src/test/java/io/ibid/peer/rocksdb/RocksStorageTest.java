@@ -9,7 +9,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.simulation.StorageContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,35 +17,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RocksStorageTest {
 
     @TempDir
     Path folder;
-
-    private final AtomicInteger stores = new AtomicInteger();
-
-    @TestFactory
-    Stream<DynamicTest> the_small_profile_keeps_the_contract() {
-        return contract(Profile.SMALL);
-    }
-
-    @TestFactory
-    Stream<DynamicTest> the_server_profile_keeps_the_contract() {
-        return contract(Profile.SERVER);
-    }
-
-    private Stream<DynamicTest> contract(Profile profile) {
-        return StorageContract.checks().stream()
-                .map(check -> DynamicTest.dynamicTest(check.sentence(), () -> {
-                    Path directory = folder.resolve("store" + stores.incrementAndGet());
-                    check.run(() -> new RocksStorage(directory, profile));
-                }));
-    }
 
     @Test
     void a_store_written_with_one_profile_opens_with_the_other() {

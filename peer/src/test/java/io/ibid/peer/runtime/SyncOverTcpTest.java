@@ -55,7 +55,7 @@ class SyncOverTcpTest {
 
     @Test
     void a_download_of_more_than_may_be_staged_waits_alone_and_the_log_says_so() {
-        try (LogLines log = new LogLines("io.ibid.core.sync.receive.ReceiveSide");
+        try (LogLines log = new LogLines("io.ibid.core.sync.receive.Granting");
                 OpenDatabase one = open("t");
                 OpenDatabase other = OpenDatabase.open(
                         DatabaseOptions.peer(null, "t").under(Map.of("DITTO_STAGING_BYTES_MAX", "1048576")))) {

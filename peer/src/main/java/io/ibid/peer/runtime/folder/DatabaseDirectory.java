@@ -1,12 +1,15 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.peer.rocksdb.RocksStorage;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,6 +38,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         this.path = options.directory() == null
                 ? FileTree.temporary()
                 : options.directory().toAbsolutePath().normalize();
+        requireUsable(path);
         try {
             if (inMemory) {
                 releases.push(() -> FileTree.delete(path));
@@ -43,13 +47,10 @@ public final class DatabaseDirectory implements AutoCloseable {
             releases.push(lock::close);
             FormatMarker.check(path, options.databaseId());
             this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
+            FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
             this.identity = new StoreIdentity(
-                    options.databaseId(),
-                    deviceKey.publicPoint(),
-                    inMemory ? Residence.UNKNOWN : new FolderResidence(path.resolve("ditto_auth")));
-            this.durable = inMemory
-                    ? new MemoryStorage()
-                    : cached(new RocksStorage(path.resolve("ditto_store"), options.profile()));
+                    options.databaseId(), deviceKey.publicPoint(), inMemory ? Residence.UNKNOWN : residence);
+            this.durable = inMemory ? new MemoryStorage() : store(options, residence);
             releases.push(durable::close);
             this.scratch = new ScratchStorage(path.resolve("ditto_replication"));
             releases.push(scratch::close);
@@ -57,6 +58,26 @@ public final class DatabaseDirectory implements AutoCloseable {
         } catch (Throwable e) {
             close();
             throw e;
+        }
+    }
+
+    private Storage store(DatabaseOptions options, FolderResidence residence) {
+        Path store = path.resolve("ditto_store");
+        if (residence.isMarked() && !Files.exists(store.resolve("CURRENT"))) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the store " + store + " is gone, or its file CURRENT; put a backup in its place");
+        }
+        return cached(new RocksStorage(store, options.profile()));
+    }
+
+    /** RocksDB gets paths in the JVM's own form of UTF-8, which differs in these characters, and does not find them. */
+    private static void requireUsable(Path path) {
+        if (path.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "a database cannot lie in " + path
+                            + ": no emoji or other character beyond U+FFFF in its path, please");
         }
     }
 

@@ -128,6 +128,15 @@ final class FolderResidence implements Residence {
                 : "";
     }
 
+    /** Whether anything was ever written to the store of this folder. */
+    boolean isMarked() {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            return files.iterator().hasNext();
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
     private static String machine() {
         for (Path file : MACHINE_IDS) {
             if (Files.isReadable(file)) { // not every system has it

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.plan.StatementOptions;
@@ -103,6 +104,20 @@ class RestoredFolderTest {
         copy(renamed, folder());
         open(folder()).close();
         assertThat(storeId(folder())).isNotEqualTo(first);
+    }
+
+    /** RocksDB would make a new one, and everything would be gone without a word. */
+    @Test
+    void a_folder_whose_store_is_gone_is_refused() throws IOException {
+        OpenDatabase database = open(folder());
+        execute(database, "INSERT INTO c DOCUMENTS ({'_id': 1})");
+        database.close();
+        Files.move(folder().resolve("ditto_store"), temporary.resolve("elsewhere"));
+        assertThatThrownBy(() -> open(folder())).hasMessageContaining("ditto_store is gone");
+        Files.move(temporary.resolve("elsewhere"), folder().resolve("ditto_store"));
+        try (OpenDatabase again = open(folder())) {
+            assertThat(rows(again)).hasSize(1);
+        }
     }
 
     @Test

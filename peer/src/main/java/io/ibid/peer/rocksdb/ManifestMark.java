@@ -1,0 +1,67 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * How long the manifest was when somebody looked last. RocksDB takes one that ends early for an older state of the store, and deletes the table
+ * files that it does not name: all documents, at worst. The mark lies beside it and is renewed before anything that the tables hold leaves the
+ * journal.
+ */
+final class ManifestMark {
+    private static final String FILE = "ibid_manifest";
+
+    private final Path directory;
+
+    ManifestMark(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Does nothing where there is no store, or none with a mark. Throws {@code store/corrupt}, naming the file. */
+    void check() {
+        try {
+            Path file = directory.resolve(FILE);
+            if (!Files.exists(file)) {
+                return;
+            }
+            if (!Files.exists(directory.resolve("CURRENT"))) {
+                throw damaged("CURRENT", "is missing");
+            }
+            String[] mark = Files.readString(file, StandardCharsets.ISO_8859_1).split(" ", 2);
+            String manifest = current(directory);
+            long bytes = Long.parseLong(mark[1].strip());
+            // Each opening begins another one. A crash just then leaves the mark of the one before, and so may a
+            // backup.
+            if (manifest.equals(mark[0]) && Files.size(directory.resolve(manifest)) < bytes) {
+                throw damaged(manifest, "has lost its end: it had " + bytes + " bytes");
+            }
+        } catch (IOException | RuntimeException cause) {
+            throw cause instanceof IbidException refusal
+                    ? refusal
+                    : new IbidException(
+                            ErrorCode.STORE_BACKEND, "cannot read the store " + directory + ": " + cause, cause);
+        }
+    }
+
+    void renew() throws IOException {
+        String manifest = current(directory);
+        String mark = manifest + " " + Files.size(directory.resolve(manifest)) + "\n";
+        DurableFile.write(directory.resolve(FILE), mark.getBytes(StandardCharsets.ISO_8859_1), false);
+    }
+
+    /** The name of the manifest in force, or whatever a damaged CURRENT says. */
+    static String current(Path directory) throws IOException {
+        return Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
+                .strip();
+    }
+
+    private IbidException damaged(String file, String what) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT, "cannot open the store " + directory + ": the file " + file + " " + what);
+    }
+}

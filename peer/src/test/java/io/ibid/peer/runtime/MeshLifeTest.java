@@ -1,0 +1,173 @@
+package io.ibid.peer.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What simulated worlds do, over sockets and on disk: peers that want everything, the documents of one tenant, or nothing, write, delete and evict, keep
+ * things to themselves for a while, hang up, close and come back. Those that want everything hold the mesh together, as only they pass everything on.
+ */
+@Timeout(600)
+class MeshLifeTest {
+    private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
+    private static final int TENANTS = 3;
+    private static final int DOCUMENTS_OF_TENANT = 8;
+    private static final long LIMIT_SECONDS = 60;
+
+    private final Logger log = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
+    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final List<MeshMember> mesh = new ArrayList<>();
+    /** Those that want everything. */
+    private final List<MeshMember> core = new ArrayList<>();
+    /** Documents that nobody deletes or evicts. */
+    private final List<String> lasting = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    /** Each says whom its scope keeps documents from. */
+    @BeforeEach
+    void be_quiet() {
+        log.setLevel(Level.ERROR);
+    }
+
+    @AfterEach
+    void close() {
+        mesh.forEach(MeshMember::close);
+        log.setLevel(null);
+    }
+
+    @Test
+    void whatever_twenty_peers_do_each_has_in_the_end_what_it_wants_and_nothing_else() {
+        live(20, 250);
+    }
+
+    @Test
+    @Tag("long")
+    void whatever_fifty_peers_do_each_has_in_the_end_what_it_wants_and_nothing_else() {
+        live(50, 10_000);
+    }
+
+    private void live(int size, int steps) {
+        for (int i = 0; i < size; i++) {
+            join("peer-" + i, i % 10);
+        }
+        for (int step = 0; step < steps; step++) {
+            happen(step, mesh.get(random.nextInt(size)));
+        }
+        for (MeshMember member : mesh) {
+            if (!member.isOpen()) {
+                open(member);
+            }
+            member.keep(false);
+            member.silence(false);
+        }
+        awaitPeace();
+        assertThat(core.getFirst().rows("SELECT _id FROM c"))
+                .as("nothing that was acknowledged is lost, seed %s", SEED)
+                .containsAll(lasting);
+    }
+
+    /** Of ten peers six want everything, three have a tenant, and one wants nothing and writes documents of its own. */
+    private void join(String name, int role) {
+        boolean isCore = role < 6;
+        List<MeshMember> partners = new ArrayList<>();
+        if (!core.isEmpty()) {
+            partners.add(core.getLast());
+            partners.add(core.get(random.nextInt(core.size())));
+        }
+        String prefix = isCore ? "" : role < 9 ? "t" + role % TENANTS + "-" : name + "-";
+        MeshMember member = new MeshMember(name, folder.resolve(name), prefix, role < 9, partners);
+        mesh.add(member);
+        if (isCore) {
+            core.add(member);
+        }
+        open(member);
+        member.execute("INSERT INTO diary DOCUMENTS ({'_id': '" + name + "'})");
+    }
+
+    private void open(MeshMember member) {
+        member.open();
+        mesh.forEach(MeshMember::call);
+    }
+
+    private void happen(int step, MeshMember member) {
+        if (!member.isOpen()) {
+            open(member);
+            return;
+        }
+        String prefix = member.prefix().isEmpty() ? "t" + random.nextInt(TENANTS) + "-" : member.prefix();
+        String id = prefix + random.nextInt(DOCUMENTS_OF_TENANT);
+        int choice = random.nextInt(100);
+        if (choice < 40) {
+            member.execute("INSERT INTO c DOCUMENTS ({'_id': '" + id + "', 'step': " + step + ", 'by': '" + member
+                    + "'}) ON ID CONFLICT DO UPDATE");
+        } else if (choice < 55) {
+            member.execute("UPDATE c SET last.step = " + step + " WHERE _id LIKE '" + prefix + "%'");
+        } else if (choice < 70) {
+            member.execute("INSERT INTO c DOCUMENTS ({'_id': '" + prefix + "lasting-" + step + "'})");
+            lasting.add(row(prefix + "lasting-" + step));
+        } else if (choice < 80) {
+            member.execute("DELETE FROM c WHERE _id = '" + id + "'");
+        } else if (choice < 86 && member.isSubscriber()) {
+            member.execute("EVICT FROM c WHERE _id = '" + id + "'");
+        } else if (choice < 91) {
+            member.keep(!member.isSecretive());
+        } else if (choice < 96) {
+            member.silence(!member.isSilent());
+        } else {
+            member.close();
+        }
+    }
+
+    private void awaitPeace() {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+        while (true) {
+            List<String> wrong = mesh.stream()
+                    .filter(member -> !isContent(member))
+                    .map(MeshMember::toString)
+                    .toList();
+            if (wrong.isEmpty()) {
+                return;
+            }
+            assertThat(System.nanoTime() - deadlineNs)
+                    .as("%s have not what they want within %s s, seed %s", wrong, LIMIT_SECONDS, SEED)
+                    .isNegative();
+            pause();
+        }
+    }
+
+    /** Whether it shows just what others have of its documents, and of what everybody keeps to himself only its own. */
+    private boolean isContent(MeshMember member) {
+        MeshMember other = core.get(member == core.getFirst() ? 1 : 0);
+        return member.rows("SELECT * FROM c ORDER BY _id")
+                        .equals(other.rows("SELECT * FROM c WHERE _id LIKE '" + member.prefix() + "%' ORDER BY _id"))
+                && member.rows("SELECT _id FROM diary").equals(List.of(row(member.toString())));
+    }
+
+    private static String row(String id) {
+        return "{\"_id\":\"" + id + "\"}";
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(50);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
