@@ -29,7 +29,7 @@
     <bytebuddy>1.18.3</bytebuddy>
     <errorprone>2.49.0</errorprone>
     <fastcsv>4.4.0</fastcsv>
-    <helidon>4.3.1</helidon>
+    <helidon>4.5.0</helidon>
     <jackson>2.20.1</jackson>
     <jline>3.30.16</jline>
     <jmh>1.37</jmh>
@@ -78,7 +78,6 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb}</version></dependency>
-      <!-- Helidon 4.3.1 is the newest version of which Maven Central has both modules with all they need. -->
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson}</version></dependency>

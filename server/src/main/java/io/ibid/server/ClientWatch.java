@@ -1,9 +1,7 @@
 package io.ibid.server;
 
 import io.helidon.common.buffers.DataReader;
-import io.helidon.http.HttpPrologue;
 import io.helidon.webserver.ConnectionContext;
-import io.helidon.webserver.http1.Http1ConnectionListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +18,11 @@ final class ClientWatch {
     private final @Nullable ConnectionContext connection;
     private boolean watching;
     private volatile boolean gone;
+
+    /** Notes which connection the calling thread serves. */
+    static void serve(ConnectionContext connection) {
+        CONNECTIONS.set(connection);
+    }
 
     private ClientWatch(@Nullable ConnectionContext connection) {
         this.connection = connection;
@@ -53,13 +56,5 @@ final class ClientWatch {
 
     boolean isGone() {
         return gone;
-    }
-
-    /** Notes the connection of each thread; given to the web server. */
-    static final class Listener implements Http1ConnectionListener {
-        @Override
-        public void prologue(ConnectionContext context, HttpPrologue prologue) {
-            CONNECTIONS.set(context);
-        }
     }
 }

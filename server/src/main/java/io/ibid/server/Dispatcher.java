@@ -43,6 +43,7 @@ final class Dispatcher implements Handler {
                 case Route.Health health -> {
                     boolean isHead = isHeadOrGet(request);
                     response.header(HeaderNames.CONTENT_TYPE, Format.JSON.mediaType());
+                    response.contentLength(HEALTHY.length);
                     response.send(isHead ? new byte[0] : HEALTHY);
                 }
                 case Route.Attachment(String id) -> {
@@ -52,19 +53,20 @@ final class Dispatcher implements Handler {
                 case Route.Execute(boolean strict) -> {
                     requireMethod(request, Method.POST);
                     try (Answer answer = executeHandler.execute(request, strict, format, client)) {
-                        send(answer, format, client, response);
+                        send(answer, format, client, false, response);
                     }
                 }
                 case Route.RemoteExecute(boolean strict) -> {
                     requireMethod(request, Method.POST);
                     try (Answer answer = remoteHandler.execute(request, strict, client)) {
-                        send(answer, Format.JSON, client, response);
+                        send(answer, Format.JSON, client, false, response);
                     }
                 }
                 case Route.Unknown(String reason) -> throw new Failure(404, "http/not-found", reason).refusal();
             }
         } catch (Refusal refusal) {
-            send(Answer.failed(QueryType.UNKNOWN, refusal.failure()), format, client, response);
+            boolean isHead = request.prologue().method().equals(Method.HEAD);
+            send(Answer.failed(QueryType.UNKNOWN, refusal.failure()), format, client, isHead, response);
         } catch (ClientGoneException e) {
             throw new CloseConnectionException(e.getMessage(), e);
         } catch (InterruptedException e) {
@@ -94,7 +96,8 @@ final class Dispatcher implements Handler {
         }
     }
 
-    private static void send(Answer answer, Format format, ClientWatch client, ServerResponse response) {
+    private static void send(
+            Answer answer, Format format, ClientWatch client, boolean isHead, ServerResponse response) {
         byte[] head = answer.head(format);
         byte[] tail = answer.tail(format);
         Spool rows = answer.rows();
@@ -105,6 +108,10 @@ final class Dispatcher implements Handler {
             response.header(HeaderValues.CONNECTION_CLOSE);
         }
         response.contentLength(head.length + (rows == null ? 0 : rows.size()) + tail.length);
+        if (isHead) {
+            response.send();
+            return;
+        }
         try (OutputStream out = response.outputStream()) {
             out.write(head);
             if (rows != null) {

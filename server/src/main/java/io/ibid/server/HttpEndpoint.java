@@ -3,6 +3,7 @@ package io.ibid.server;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
+import io.helidon.webserver.websocket.WsConfig;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -19,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class HttpEndpoint implements AutoCloseable {
     private final WebServer server;
     private final StatementPool pool;
+    private final Arrivals arrivals;
     private final String host;
 
-    private HttpEndpoint(WebServer server, StatementPool pool, String host) {
+    private HttpEndpoint(WebServer server, StatementPool pool, Arrivals arrivals, String host) {
         this.server = server;
         this.pool = pool;
+        this.arrivals = arrivals;
         this.host = host;
     }
 
@@ -44,7 +47,8 @@ final class HttpEndpoint implements AutoCloseable {
         StatementPool pool = new StatementPool("http", limits);
         BodyBudget bodies = BodyBudget.ofHeap(limits);
         ExecuteHandler executeHandler = new ExecuteHandler(database, limits, key, pool, bodies);
-        HttpRouting.Builder routing = HttpRouting.builder();
+        Arrivals arrivals = new Arrivals(limits.silence());
+        HttpRouting.Builder routing = HttpRouting.builder().addFilter(arrivals);
         WsRouting.Builder sockets = WsRouting.builder();
         if (sync != null) {
             sync.addTo(routing);
@@ -54,16 +58,20 @@ final class HttpEndpoint implements AutoCloseable {
                 .address(address)
                 .port(port)
                 .shutdownHook(false)
+                .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
-                // Also ends what is not idle but slow: a body that trickles in, an answer that nobody reads.
-                .idleConnectionTimeout(Duration.ofMinutes(10))
+                // Half a request line counts as idle too; what comes after it is the business of Arrivals.
+                .idleConnectionTimeout(limits.silence())
+                .idleConnectionPeriod(Arrivals.period(limits.silence()))
                 // A guard for a single huge chunk only; what is above our own limit gets a better answer from
                 // RequestBody.
                 .maxPayloadSize(4L * limits.bodyBytesMax())
-                .addProtocol(Http1Config.builder()
-                        .addReceiveListener(new ClientWatch.Listener())
-                        .build())
-                .directHandlers(PlainErrors.handlers(limits))
+                // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
+                // without a word on whoever speaks neither.
+                .protocolsDiscoverServices(false)
+                .addProtocol(Http1Config.builder().addReceiveListener(arrivals).build())
+                .addProtocol(WsConfig.create())
+                .directHandlers(PlainErrors.handlers(limits, arrivals))
                 .addRouting(routing.any(new Dispatcher(
                         database.id(),
                         executeHandler,
@@ -77,9 +85,10 @@ final class HttpEndpoint implements AutoCloseable {
             if (!server.isRunning()) { // a failure to listen is only logged by the web server
                 throw listenFailed(host, port, "the address was taken at this moment", null);
             }
-            return new HttpEndpoint(server, pool, host);
+            return new HttpEndpoint(server, pool, arrivals, host);
         } catch (RuntimeException e) {
             pool.close();
+            arrivals.close();
             throw e;
         }
     }
@@ -131,5 +140,6 @@ final class HttpEndpoint implements AutoCloseable {
     public void close() {
         pool.close();
         server.stop();
+        arrivals.close();
     }
 }

@@ -4,19 +4,22 @@ import io.helidon.http.DirectHandler;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.ServerResponseHeaders;
 import io.helidon.http.Status;
+import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.DirectHandlers;
 import org.jspecify.annotations.Nullable;
 
 /** Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other failure. */
 final class PlainErrors implements DirectHandler {
     private final int bodyBytesMax;
+    private final Arrivals arrivals;
 
-    private PlainErrors(int bodyBytesMax) {
+    private PlainErrors(int bodyBytesMax, Arrivals arrivals) {
         this.bodyBytesMax = bodyBytesMax;
+        this.arrivals = arrivals;
     }
 
-    static DirectHandlers handlers(Limits limits) {
-        PlainErrors handler = new PlainErrors(limits.bodyBytesMax());
+    static DirectHandlers handlers(Limits limits, Arrivals arrivals) {
+        PlainErrors handler = new PlainErrors(limits.bodyBytesMax(), arrivals);
         DirectHandlers.Builder handlers = DirectHandlers.builder();
         for (EventType type : EventType.values()) {
             handlers.addHandler(type, handler);
@@ -31,6 +34,10 @@ final class PlainErrors implements DirectHandler {
             Status status,
             ServerResponseHeaders headers,
             @Nullable String message) {
+        if (type == EventType.INTERNAL_ERROR && arrivals.isHeaderAwaited()) {
+            // There the web server takes the end of the stream for an error of its own, and logs its stack.
+            throw new CloseConnectionException("the client left in the middle of a header");
+        }
         Summary summary = Summary.failed(QueryType.UNKNOWN, failure(status, message));
         byte[] head = Format.JSON.head(summary);
         byte[] tail = Format.JSON.tail(summary);
@@ -50,11 +57,10 @@ final class PlainErrors implements DirectHandler {
         String description = message == null || message.isBlank() ? status.reasonPhrase() : message;
         return switch (status.code()) {
             case 413 -> RequestBody.tooLarge(bodyBytesMax);
+            case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);
-            default ->
-                status.code() < 500
-                        ? new Failure(status.code(), "http/bad-request", description)
-                        : new Failure(status.code(), "internal", "internal error, see the server's log");
+            case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported, HTTP/1.1 is");
+            default -> new Failure(status.code(), "http/bad-request", description);
         };
     }
 }

@@ -98,6 +98,6 @@ final class ConcurrencyTest {
         long started = System.nanoTime();
         server.close();
         assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(8));
-        assertThat(running).isDone();
+        assertThat(running).succeedsWithin(Duration.ofSeconds(1)); // the answer is on its way when the server has ended
     }
 }

@@ -198,16 +198,60 @@ final class RequestTest {
     @ValueSource(
             strings = {
                 "nonsense\r\n\r\n",
+                "\0\1\2\3\n\4\5",
+                "GET /health HTTP/1.1\nHost: a\n\n",
                 "GET /health HTTP/3.0\r\nHost: a\r\n\r\n",
                 "GET /a b HTTP/1.1\r\nHost: a\r\n\r\n",
-                "POST " + PATH + " HTTP/1.1\r\nHost: a\r\nContent-Length: many\r\n\r\n",
+                "GET /health HTTP/1.1\r\n\r\n",
                 "POST " + PATH + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nAuthorization: "
                         + TestServer.KEY + "\r\n\r\nzzz\r\n"
             })
-    void what_is_no_http_gets_an_error_or_the_end_and_harms_nobody(String request) throws Exception {
-        String response = raw(request);
-        assertThat(response).matches("(?s)|HTTP/1.1 [45].*");
+    void what_is_no_http_is_400_and_harms_nobody(String request) throws Exception {
+        assertThat(raw(request)).startsWith("HTTP/1.1 400 ").contains("\"code\":\"http/bad-request\"");
         assertThat(server.execute("ROWS 0 0").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void http_1_0_is_refused_by_name() throws Exception {
+        assertThat(raw("GET /health HTTP/1.0\r\n\r\n"))
+                .startsWith("HTTP/1.1 505 ")
+                .contains("\"code\":\"http/bad-request\"", "HTTP/1.0 is not supported");
+    }
+
+    /** Else a proxy that takes the other end for the right one lets one client speak for the next. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Content-Length: 5\r\nTransfer-Encoding: chunked",
+                "Transfer-Encoding: chunked\r\nContent-Length: 5",
+                "Content-Length: 5\r\nContent-Length: 6",
+                "Content-Length: 5, 6",
+                "Content-Length: -3",
+                "Content-Length: +5",
+                "Content-Length: many",
+                "Content-Length : 5",
+                "Transfer-Encoding: identity",
+                "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked"
+            })
+    void a_request_whose_end_is_in_doubt_is_400_and_the_last_of_its_connection(String lengths) throws Exception {
+        String response = raw("POST " + PATH + " HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY + "\r\n"
+                + lengths + "\r\n\r\n0\r\n\r\nGET /health HTTP/1.1\r\nHost: a\r\n\r\n");
+        assertThat(response)
+                .startsWith("HTTP/1.1 400 ")
+                .contains("\"code\":\"http/bad-request\"")
+                .containsOnlyOnce("HTTP/1.1");
+        assertThat(server.database.executed).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/health", "/nowhere"})
+    void head_has_the_header_of_get_and_no_body(String path) throws Exception {
+        String get = raw("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        String head = raw("HEAD " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        assertThat(head).endsWith("\r\n\r\n");
+        String length = "Content-Length: " + (get.length() - get.indexOf("\r\n\r\n") - 4) + "\r\n";
+        assertThat(get).contains(length);
+        assertThat(head).contains(length);
     }
 
     /** Sends bytes and reads until the server closes. */

@@ -27,7 +27,12 @@ final class TestServer implements AutoCloseable {
     }
 
     static Limits limits(Duration timeout, int threads, int queueLength) {
-        return new Limits(1024 * 1024, 4L * Limits.MIB, 4096, timeout, Duration.ofMillis(150), threads, queueLength);
+        return limits(Duration.ofSeconds(75), timeout, threads, queueLength);
+    }
+
+    static Limits limits(Duration silence, Duration timeout, int threads, int queueLength) {
+        return new Limits(
+                1024 * 1024, 4L * Limits.MIB, 4096, silence, timeout, Duration.ofMillis(150), threads, queueLength);
     }
 
     URI uri(String path) {

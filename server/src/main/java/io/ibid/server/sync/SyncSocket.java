@@ -2,6 +2,7 @@ package io.ibid.server.sync;
 
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.PeerInfo;
+import io.helidon.webserver.ServerConnectionException;
 import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
@@ -187,12 +188,17 @@ final class SyncSocket implements WsListener, Wire {
         for (byte[] frame : outgoing) {
             try {
                 open.send(BufferData.create(frame), true);
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
+            } catch (ServerConnectionException e) {
+                throw broken(e);
             }
             length += header(frame);
         }
         return length;
+    }
+
+    private static IOException broken(ServerConnectionException failure) {
+        Throwable cause = failure.getCause() instanceof UncheckedIOException unchecked ? unchecked.getCause() : null;
+        return cause instanceof IOException io ? io : new IOException(failure.getMessage(), failure);
     }
 
     private static long header(byte[] frame) {
@@ -213,8 +219,8 @@ final class SyncSocket implements WsListener, Wire {
         if (open != null && !gone) {
             try {
                 open.close(WsCloseCodes.NORMAL_CLOSE, "");
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
+            } catch (ServerConnectionException e) {
+                throw broken(e);
             }
         }
     }

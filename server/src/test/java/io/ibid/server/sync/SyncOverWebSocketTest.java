@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.helidon.common.buffers.BufferData;
+import io.helidon.webserver.WebServer;
+import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsSession;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -19,6 +21,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.Wire;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -224,6 +227,33 @@ class SyncOverWebSocketTest {
     private SyncSocket socket() {
         InstantSource clock = InstantSource.system();
         return new SyncSocket(new DeviceTokens("shop", server.deviceKeys(), clock), clock, wire -> {});
+    }
+
+    @Test
+    void to_write_to_a_device_that_has_gone_fails_as_with_any_socket() throws Exception {
+        CompletableFuture<Wire> opened = new CompletableFuture<>();
+        InstantSource clock = InstantSource.system();
+        DeviceTokens tokens = new DeviceTokens("shop", server.deviceKeys(), clock);
+        WebServer web = WebServer.builder()
+                .shutdownHook(false)
+                .addRouting(WsRouting.builder().endpoint("/", () -> new SyncSocket(tokens, clock, opened::complete)))
+                .build()
+                .start();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            client.newWebSocketBuilder()
+                    .buildAsync(URI.create("ws://127.0.0.1:" + web.port() + "/"), new WebSocket.Listener() {})
+                    .join()
+                    .abort();
+            Wire wire = opened.join();
+            assertThatThrownBy(() -> {
+                        while (!Thread.interrupted()) {
+                            wire.write(List.of(new byte[1000]));
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+        } finally {
+            web.stop();
+        }
     }
 
     @Test
