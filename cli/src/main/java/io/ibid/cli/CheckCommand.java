@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check the integrity of a database in a folder and name what is wrong.",
-            "It reads everything and changes nothing. The exit code is 1 when something is wrong."
+            "It reads everything and changes no document; it opens the folder like any other process. The exit code is 1 when something is wrong."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid check --data ./phone")

@@ -4,14 +4,11 @@ import io.ibid.cli.demo.Demo;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,13 +38,8 @@ final class DemoCommand implements Callable<Integer> {
         if (peers < 3 || peers > Demo.peersMax()) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 3 to " + Demo.peersMax());
         }
-        PrintWriter out = Console.stdout();
-        Path directory = temporaryDirectory();
-        try {
-            Demo.run(directory, peers, http, out, once ? null : DemoCommand::stayForEver);
-        } finally {
-            delete(directory);
-        }
+        String address = Address.of("--http", http).toString();
+        Demo.run(temporaryDirectory(), peers, address, Console.stdout(), once ? null : DemoCommand::stayForEver);
         return 0;
     }
 
@@ -64,16 +56,6 @@ final class DemoCommand implements Callable<Integer> {
             return Files.createTempDirectory("ibid-demo-");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a temporary directory", e);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 }

@@ -22,8 +22,9 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Write the documents of a collection to a file.",
-            "A name that ends with .json gets one JSON array, .csv a table, any other JSON lines. All documents are of"
-                    + " one moment.",
+            "A name that ends with .json gets one JSON array, .csv a table, any other JSON lines.",
+            "All documents are of one moment; from a server they are so up to the length of one answer, 64 MiB, and"
+                    + " more come in parts that are each of a moment of their own.",
             "A table has a column for each field of some document; objects and lists in it are JSON, absent fields and"
                     + " null are empty cells."
         },
@@ -53,7 +54,9 @@ final class ExportCommand implements Callable<Integer> {
             description = "The form, where the file's name does not say it.")
     private @Nullable ExportFormat format;
 
-    @Option(names = "--force", description = "Replace the file when it exists.")
+    @Option(
+            names = "--force",
+            description = "Replace the file when it exists, or write to the pipe or device that it is.")
     private boolean replaces;
 
     @Parameters(paramLabel = "FILE", description = "The file to write; - for stdout.")

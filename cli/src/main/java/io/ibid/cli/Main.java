@@ -2,6 +2,7 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.OutputFailure;
 import io.ibid.core.error.IbidException;
 import java.io.PrintWriter;
 import java.util.Objects;
@@ -62,9 +63,12 @@ public final class Main implements Runnable {
     /** Runs one command inside this process; returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... arguments) {
         try {
-            return commandLine().setOut(out).setErr(err).execute(arguments);
-        } finally {
+            int code = commandLine().setOut(out).setErr(err).execute(arguments);
             out.flush();
+            return code;
+        } catch (OutputFailure failure) { // at the last lines
+            return failure.report(err);
+        } finally {
             err.flush();
         }
     }
@@ -77,6 +81,7 @@ public final class Main implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(false);
         line.setUsageHelpWidth(Math.clamp(Console.columns(), 60, 110));
+        line.setExecutionStrategy(Main::execute);
         line.setParameterExceptionHandler(Main::usage);
         line.setExecutionExceptionHandler(Main::failed);
         return line;
@@ -91,6 +96,14 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Name a command; ./ibid --help lists them");
+    }
+
+    private static int execute(CommandLine.ParseResult parsed) {
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } catch (OutputFailure failure) { // at a help, which is no command
+            return failure.report(parsed.commandSpec().commandLine().getErr());
+        }
     }
 
     private static int usage(ParameterException problem, String[] arguments) {
@@ -110,6 +123,9 @@ public final class Main implements Runnable {
             case CommandFailure failure -> {
                 Console.error(err, sentence(failure));
                 return failure.exitCode();
+            }
+            case OutputFailure failure -> {
+                return failure.report(err);
             }
             case IbidException failure -> Console.error(err, sentence(failure));
             default -> {

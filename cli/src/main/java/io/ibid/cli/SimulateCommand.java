@@ -9,6 +9,8 @@ import io.ibid.simulation.World;
 import io.ibid.simulation.Worlds;
 import java.io.PrintWriter;
 import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -44,6 +46,9 @@ final class SimulateCommand implements Callable<Integer> {
     private static final long LAST = 20;
     private static final long LONG_LAST = 5_000;
     private static final int SEEDS_PER_LINE = 100;
+    /** So many worlds must have heard everything that peers can say; in fewer, chance may leave something out. */
+    private static final int HEARING_WORLDS = 200;
+
     private static final int PEERS_MAX = 1_000;
     private static final int DOCUMENTS = 1_000;
     private static final int PROMISE_CHARACTERS_MAX = 120;
@@ -137,9 +142,32 @@ final class SimulateCommand implements Callable<Integer> {
             }
             out.flush();
         });
+        boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_WORLDS - 1;
+        if (mustHearAll) {
+            Worlds.scenes(range[0], report -> {
+                if (report.violation() != null) {
+                    report.trace().forEach(out::println);
+                    throw CommandFailure.failure("a scene broke a promise: " + report);
+                }
+                messages.addAll(report.messages());
+            });
+        }
         if (range[1] > range[0]) {
             out.println("messages seen: " + String.join(", ", messages));
             out.println("messages never seen: " + String.join(", ", Worlds.unseen(messages)));
+            Worlds.beyond().forEach((message, why) -> out.println("no world can show " + message + ": " + why));
+        }
+        if (mustHearAll) {
+            requireAll(messages);
+        }
+    }
+
+    /** What nobody ever said was not tried: the worlds prove less than they seem to. */
+    static void requireAll(SortedSet<String> messages) {
+        List<String> unseen = Worlds.unseen(messages);
+        if (!unseen.isEmpty()) {
+            throw CommandFailure.failure("no promise was broken, but nobody ever said " + String.join(", ", unseen)
+                    + ": that was not tried");
         }
     }
 

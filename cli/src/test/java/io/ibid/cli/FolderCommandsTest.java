@@ -129,6 +129,24 @@ class FolderCommandsTest {
     }
 
     @Test
+    void an_id_that_comes_twice_in_a_file_is_a_conflict_however_near_the_two_are() throws IOException {
+        Path cars = folder.resolve("cars.json");
+        Files.writeString(cars, "[{\"_id\":1,\"a\":1},{\"_id\":2},{\"_id\":1,\"a\":2}]");
+        assertThat(run("import", cars.toString(), "--collection", "kept", "--on-conflict", "nothing")
+                        .out())
+                .startsWith("imported 2 documents into kept, 1 existed already");
+        assertThat(run("import", cars.toString(), "--collection", "updated", "--on-conflict", "update")
+                        .code())
+                .isZero();
+        assertThat(run("dql", "--format", "json", "SELECT a FROM kept WHERE _id = 1")
+                        .out())
+                .isEqualTo("{\"a\":1}\n");
+        assertThat(run("dql", "--format", "json", "SELECT a FROM updated WHERE _id = 1")
+                        .out())
+                .isEqualTo("{\"a\":2}\n");
+    }
+
+    @Test
     void a_line_that_is_no_json_is_named_and_the_batches_before_it_stay() throws IOException {
         Path cars = folder.resolve("cars.jsonl");
         Files.writeString(cars, "{\"_id\":1}\n{\"_id\":2\n");
@@ -146,6 +164,17 @@ class FolderCommandsTest {
         }
         assertThat(run("export", "x.json", "--collection", "c").code()).isEqualTo(1);
         assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void a_folder_whose_name_the_store_cannot_take_is_refused_before_anything_is_made() throws IOException {
+        StringWriter err = new StringWriter();
+        String smile = folder + "/\uD83D\uDE00";
+        int code =
+                Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), "dql", "SELECT 1", "--data", smile);
+        assertThat(code).isNotZero();
+        assertThat(err.toString()).startsWith("error: ").contains(smile);
+        assertThat(folder).isEmptyDirectory();
     }
 
     @Test

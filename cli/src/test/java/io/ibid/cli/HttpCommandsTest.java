@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -197,6 +198,37 @@ class HttpCommandsTest {
         assertThat(run("export", file.toString(), "--collection", "cars", "--force"))
                 .isZero();
         assertThat(file).content().isEqualTo("[\n{\"_id\":\"1\"}\n]\n");
+    }
+
+    @Test
+    void export_follows_a_link_and_keeps_the_permissions_of_what_it_replaces() throws IOException {
+        server.body = FakeServer.envelope("select", "{\"_id\":\"1\"}", "");
+        Path file = Files.writeString(folder.resolve("cars.jsonl"), "mine");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Path link = Files.createSymbolicLink(folder.resolve("link.jsonl"), file.getFileName());
+        assertThat(run("export", link.toString(), "--collection", "cars", "--force"))
+                .isZero();
+        assertThat(link).isSymbolicLink();
+        assertThat(file).content().isEqualTo("{\"_id\":\"1\"}\n");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void export_writes_into_a_pipe() throws Exception {
+        server.body = FakeServer.envelope("select", "{\"_id\":\"1\"}", "");
+        Path pipe = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Process reader = new ProcessBuilder("cat", pipe.toString()).start();
+        try {
+            assertThat(run("export", pipe.toString(), "--collection", "cars", "--force"))
+                    .isZero();
+            assertThat(reader.inputReader().readLine()).isEqualTo("{\"_id\":\"1\"}");
+            assertThat(Files.isRegularFile(pipe)).isFalse();
+        } finally {
+            reader.destroy();
+        }
     }
 
     @Test

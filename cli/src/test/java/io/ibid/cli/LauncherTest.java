@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,15 +21,23 @@ class LauncherTest {
     private Path folder;
 
     private Ended run(Path launcher, String... arguments) throws IOException, InterruptedException {
+        return run(Map.of(), launcher, arguments);
+    }
+
+    /** Without HOME, as services are started, and with further variables. */
+    private Ended run(Map<String, String> environment, Path launcher, String... arguments)
+            throws IOException, InterruptedException {
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");
         List<String> command = new ArrayList<>(List.of("bash", "--norc", launcher.toString()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
+                .redirectError(err.toFile());
+        builder.environment().remove("HOME");
+        builder.environment().putAll(environment);
+        Process process = builder.start();
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         return new Ended(
                 process.exitValue(),
@@ -66,5 +75,24 @@ class LauncherTest {
         Path first = Files.createSymbolicLink(folder.resolve("first"), launcher());
         Path second = Files.createSymbolicLink(folder.resolve("second"), folder.relativize(first));
         assertThat(run(second, "test", "--help").code()).isZero();
+    }
+
+    @Test
+    void java_takes_text_as_utf_8_where_no_locale_says_so() throws Exception {
+        Path jdk = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"999\"\n");
+        for (String program : List.of("java", "javac")) {
+            Path file = Files.writeString(jdk.resolve("bin").resolve(program), "#!/bin/sh\necho \"$LC_ALL\"\n");
+            assertThat(file.toFile().setExecutable(true)).isTrue();
+        }
+        // What a build leaves, so that none begins.
+        Path root = folder.toRealPath();
+        Path run = Files.createDirectories(root.resolve(".ibid/run/1"));
+        Files.writeString(root.resolve(".ibid/current"), root + "\n1\n");
+        Files.writeString(run.resolve("stamp"), "");
+        Files.writeString(run.resolve("classpath"), "\n");
+        Path launcher = Files.copy(launcher(), root.resolve("ibid"));
+        assertThat(run(Map.of("LC_ALL", "C", "JAVA_HOME", jdk.toString()), launcher, "status"))
+                .isEqualTo(new Ended(0, "C.UTF-8\n", ""));
     }
 }

@@ -78,6 +78,12 @@ class MainTest {
     }
 
     @Test
+    void a_demo_at_no_address_is_wrong_usage() {
+        assertThat(run("demo", "--http", "1")).isEqualTo(2);
+        assertThat(err.toString()).isEqualTo("error: --http 1 is no address like 127.0.0.1:4080\n");
+    }
+
+    @Test
     void no_command_is_wrong_usage() {
         assertThat(run()).isEqualTo(2);
         assertThat(err.toString()).isEqualTo("error: Name a command; ./ibid --help lists them\n");

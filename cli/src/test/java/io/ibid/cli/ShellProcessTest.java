@@ -7,7 +7,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -23,18 +22,8 @@ class ShellProcessTest {
     private record Ended(int code, String out, String err) {}
 
     private Ended shell(String input, String... options) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.ibid.cli.Main",
-                "shell",
-                "--data",
-                folder.resolve("data").toString()));
+        List<String> command = Launched.ibid("-Xmx64m", "-XX:+UseSerialGC");
+        command.addAll(List.of("shell", "--data", folder.resolve("data").toString()));
         command.addAll(List.of(options));
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");

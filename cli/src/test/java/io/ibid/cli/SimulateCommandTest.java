@@ -1,9 +1,14 @@
 package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.simulation.Worlds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class SimulateCommandTest {
@@ -59,6 +64,19 @@ class SimulateCommandTest {
                 .last()
                 .asString()
                 .startsWith("seed 7: 2 peers");
+    }
+
+    /** Two hundred worlds would take minutes, so the judgement is asked for alone. */
+    @Test
+    void many_worlds_in_which_something_was_never_said_have_failed() {
+        TreeSet<String> messages = new TreeSet<>(Worlds.unseen(new TreeSet<>()));
+        SimulateCommand.requireAll(messages);
+        messages.removeAll(List.of("NEED", "RESET CHAIN"));
+        assertThatThrownBy(() -> SimulateCommand.requireAll(messages))
+                .isInstanceOfSatisfying(
+                        CommandFailure.class,
+                        failure -> assertThat(failure.exitCode()).isEqualTo(1))
+                .hasMessageContaining("nobody ever said RESET CHAIN, NEED");
     }
 
     @Test

@@ -31,17 +31,17 @@ public final class Demo {
     }
 
     /**
-     * Runs the story in a directory.
+     * Runs the story in a directory, which is gone afterwards.
      *
      * @param stay called at the end with everything still up; null: the processes are ended
      */
     public static void run(Path directory, int peers, String http, PrintWriter out, @Nullable Runnable stay) {
         out.println("Starting a server and " + peers + " small peers, each a process of its own …");
         out.flush();
-        Thread[] hook = new Thread[1];
-        try (Network network = new Network(directory, peers, http)) {
-            hook[0] = new Thread(network::close);
-            Runtime.getRuntime().addShutdownHook(hook[0]);
+        try (Network network = new Network(directory)) {
+            // Ctrl-C is how a demo that stays up ends.
+            Runtime.getRuntime().addShutdownHook(new Thread(network::close));
+            network.start(peers, http);
             Demo demo = new Demo(network, out);
             demo.introduce();
             demo.spread();
@@ -51,7 +51,6 @@ public final class Demo {
                 demo.invite();
                 stay.run();
             }
-            Runtime.getRuntime().removeShutdownHook(hook[0]);
         }
     }
 

@@ -80,7 +80,11 @@ final class Member implements AutoCloseable {
             }
         }
         throw CommandFailure.failure(name + " ended before it served: "
-                + Files.readString(log).strip().lines().reduce("", (first, last) -> last));
+                + Files.readString(log)
+                        .strip()
+                        .lines()
+                        .reduce("", (first, last) -> last)
+                        .replaceFirst("^error: ", ""));
     }
 
     private static List<String> command(List<String> arguments) {

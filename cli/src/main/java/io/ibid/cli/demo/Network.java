@@ -1,10 +1,15 @@
 package io.ibid.cli.demo;
 
 import io.ibid.cli.terminal.CommandFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The members of the demo and their cables. The server is the middle of a star; Ben hangs behind Anna and reaches everybody else only
@@ -20,9 +25,17 @@ final class Network implements AutoCloseable {
     private static final List<String> NAMES =
             List.of("anna", "ben", "carla", "dora", "emil", "frida", "georg", "hanna", "igor", "jana");
 
+    private final Path directory;
     private final String apiKey;
     private final List<Member> members = new ArrayList<>();
     private final List<Cable> cables = new ArrayList<>();
+    private boolean isClosed;
+
+    /** Takes over the directory and deletes it at the end. */
+    Network(Path directory) {
+        this.directory = directory;
+        this.apiKey = "demo-" + Long.toHexString(new SplittableRandom().nextLong() | 1L << 63);
+    }
 
     /**
      * Starts all processes.
@@ -30,40 +43,38 @@ final class Network implements AutoCloseable {
      * @param peers 3 to 10
      * @param http where the server listens for HTTP
      */
-    Network(Path directory, int peers, String http) {
-        this.apiKey = "demo-" + Long.toHexString(new SplittableRandom().nextLong() | 1L << 63);
-        try {
-            members.add(Member.start(
-                    "server",
-                    apiKey,
-                    directory.resolve("server.log"),
-                    List.of(
-                            "serve",
-                            "--data",
-                            directory.resolve("server").toString(),
-                            "--http",
-                            http,
-                            "--peer",
-                            "127.0.0.1:0",
-                            "--api-key",
-                            apiKey)));
-            for (int i = 0; i < peers; i++) {
-                Member partner = i == 1 || i > 2 && i % 2 == 0 ? members.getLast() : members.getFirst();
-                addPeer(directory, NAMES.get(i), partner);
-            }
-        } catch (Throwable e) {
-            close();
-            throw e;
+    void start(int peers, String http) {
+        addMember(
+                "server",
+                List.of(
+                        "serve",
+                        "--data",
+                        directory.resolve("server").toString(),
+                        "--http",
+                        http,
+                        "--peer",
+                        "127.0.0.1:0",
+                        "--api-key",
+                        apiKey));
+        for (int i = 0; i < peers; i++) {
+            Member partner = i == 1 || i > 2 && i % 2 == 0 ? members.getLast() : members.getFirst();
+            addPeer(NAMES.get(i), partner);
         }
     }
 
-    private void addPeer(Path directory, String name, Member partner) {
+    /** Not while another thread closes the network: the process would outlive it. */
+    private synchronized void addMember(String name, List<String> arguments) {
+        if (isClosed) {
+            throw CommandFailure.failure("the demo was ended");
+        }
+        members.add(Member.start(name, apiKey, directory.resolve(name + ".log"), arguments));
+    }
+
+    private synchronized void addPeer(String name, Member partner) {
         Cable cable = new Cable(name + " ── " + partner.name(), partner.peerAddress());
         cables.add(cable);
-        members.add(Member.start(
+        addMember(
                 name,
-                apiKey,
-                directory.resolve(name + ".log"),
                 List.of(
                         "peer",
                         "--data",
@@ -77,7 +88,7 @@ final class Network implements AutoCloseable {
                         "--api-key",
                         apiKey,
                         "--subscribe",
-                        "SELECT * FROM " + Documents.COLLECTION)));
+                        "SELECT * FROM " + Documents.COLLECTION));
     }
 
     static int peersMax() {
@@ -121,9 +132,25 @@ final class Network implements AutoCloseable {
         }
     }
 
+    /** Ends all processes and deletes what they have left. Idempotent, from any thread. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         members.reversed().forEach(Member::close);
         cables.forEach(Cable::close);
+        delete();
+    }
+
+    private void delete() {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
+        }
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -33,6 +34,7 @@ final class CsvTable implements AutoCloseable {
     CsvTable(Path waiting) throws IOException {
         this.waiting = waiting;
         this.lines = Files.newBufferedWriter(waiting);
+        Files.setPosixFilePermissions(waiting, PosixFilePermissions.fromString("rw-------"));
     }
 
     void add(Value.Struct document) throws IOException {

@@ -12,12 +12,14 @@ import io.ibid.core.value.Value;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Writes the documents of a collection, all of them as they were at one moment. */
+/** Writes the documents of a collection, as they were at one moment where {@link DocumentQuery} can have them so. */
 public final class Exporter {
     private final StatementClient client;
     private final String collection;
@@ -35,13 +37,8 @@ public final class Exporter {
 
     /** Writes to a stream. */
     public void write(PrintWriter out, ExportFormat format, Cancellation cancellation) {
-        try (Answer answer = query(cancellation)) {
-            Path waiting = Files.createTempDirectory("ibid-export-").resolve("documents.jsonl");
-            try {
-                requireCollection(write(answer, out, format, waiting), cancellation);
-            } finally {
-                Files.delete(waiting.getParent());
-            }
+        try (DocumentQuery documents = query(cancellation)) {
+            writeStream(documents, out, format, cancellation);
         } catch (IOException full) {
             throw CommandFailure.failure("cannot write a temporary file: " + full);
         }
@@ -49,9 +46,9 @@ public final class Exporter {
     }
 
     /**
-     * Writes a file.
+     * Writes a file. Links are followed; pipes and devices are written to as they are.
      *
-     * @param replaces whether an existing file is replaced; otherwise it is an error
+     * @param replaces whether an existing file is replaced, which keeps its permissions; otherwise it is an error
      * @return what was done, as a sentence
      */
     public String write(Path file, ExportFormat format, boolean replaces, Cancellation cancellation) {
@@ -61,28 +58,28 @@ public final class Exporter {
         if (Files.exists(file) && !replaces) {
             throw CommandFailure.failure(file + " exists; add --force to replace it");
         }
-        // Under another name first: a half written file never looks like a whole one.
-        Path partial = file.resolveSibling(file.getFileName() + ".partial");
-        try (Answer answer = query(cancellation)) {
-            long documents = writeFile(answer, partial, format, cancellation);
-            Files.move(partial, file, StandardCopyOption.REPLACE_EXISTING);
+        try (DocumentQuery documents = query(cancellation)) {
+            boolean isStream = Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file);
+            long count = isStream
+                    ? writeThrough(file, documents, format, cancellation)
+                    : replace(Files.exists(file) ? file.toRealPath() : file, documents, format, cancellation);
             progress.clear();
-            return "exported " + Count.of(documents, "document") + " to " + file + " in "
+            return "exported " + Count.of(count, "document") + " to " + file + " in "
                     + Count.duration(progress.elapsedMs());
         } catch (IOException unwritable) {
             throw CommandFailure.failure("cannot write " + file + ": " + unwritable);
         }
     }
 
-    private Answer query(Cancellation cancellation) {
-        String from = " FROM " + Names.quoted(collection) + (where.isBlank() ? "" : " WHERE " + where);
+    private DocumentQuery query(Cancellation cancellation) {
         if (progress.isShown()) {
-            total = count(from, cancellation);
+            total = count(cancellation);
         }
-        return client.execute("SELECT *" + from, Value.Struct.EMPTY, cancellation);
+        return new DocumentQuery(client, collection, where, cancellation);
     }
 
-    private long count(String from, Cancellation cancellation) {
+    private long count(Cancellation cancellation) {
+        String from = " FROM " + Names.quoted(collection) + (where.isBlank() ? "" : " WHERE " + where);
         try (Answer answer = client.execute("SELECT COUNT(*) AS n" + from, Value.Struct.EMPTY, cancellation)) {
             Value.Struct row = answer.next();
             return row != null && row.get("n") instanceof Value.Int number ? number.value() : 0;
@@ -104,34 +101,59 @@ public final class Exporter {
         }
     }
 
-    private long writeFile(Answer answer, Path partial, ExportFormat format, Cancellation cancellation)
+    /** Under another name first: a half written file never looks like a whole one. */
+    private long replace(Path file, DocumentQuery documents, ExportFormat format, Cancellation cancellation)
             throws IOException {
-        boolean isDone = false;
-        try (BufferedWriter writer = Files.newBufferedWriter(partial)) {
-            long documents = write(answer, writer, format, partial.resolveSibling(partial.getFileName() + ".jsonl"));
-            requireCollection(documents, cancellation);
-            isDone = true;
-            return documents;
-        } finally {
-            if (!isDone) {
-                Files.deleteIfExists(partial);
+        Path partial = file.resolveSibling(file.getFileName() + ".partial");
+        try {
+            long count;
+            try (BufferedWriter writer = Files.newBufferedWriter(partial)) {
+                if (Files.exists(file)) {
+                    Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(file));
+                }
+                count = write(documents, writer, format, partial.resolveSibling(partial.getFileName() + ".jsonl"));
+                requireCollection(count, cancellation);
             }
+            Files.move(partial, file, StandardCopyOption.REPLACE_EXISTING);
+            return count;
+        } finally {
+            Files.deleteIfExists(partial);
         }
     }
 
-    private long write(Answer answer, Writer writer, ExportFormat format, Path waiting) throws IOException {
+    private long writeThrough(Path file, DocumentQuery documents, ExportFormat format, Cancellation cancellation)
+            throws IOException {
+        try (BufferedWriter writer = Files.newBufferedWriter(file)) {
+            return writeStream(documents, writer, format, cancellation);
+        }
+    }
+
+    /** Next to a stream there is no place for what has to wait. */
+    private long writeStream(DocumentQuery documents, Writer out, ExportFormat format, Cancellation cancellation)
+            throws IOException {
+        Path waiting = Files.createTempDirectory("ibid-export-").resolve("documents.jsonl");
+        try {
+            long count = write(documents, out, format, waiting);
+            requireCollection(count, cancellation);
+            return count;
+        } finally {
+            Files.delete(waiting.getParent());
+        }
+    }
+
+    private long write(DocumentQuery documents, Writer writer, ExportFormat format, Path waiting) throws IOException {
         return switch (format) {
-            case JSON -> json(answer, writer, true);
-            case JSONL -> json(answer, writer, false);
-            case CSV -> table(answer, writer, waiting);
+            case JSON -> json(documents, writer, true);
+            case JSONL -> json(documents, writer, false);
+            case CSV -> table(documents, writer, waiting);
         };
     }
 
-    private long json(Answer answer, Writer writer, boolean asArray) throws IOException {
+    private long json(DocumentQuery query, Writer writer, boolean asArray) throws IOException {
         long documents = 0;
         StringBuilder line = new StringBuilder();
         Value.Struct document;
-        while ((document = answer.next()) != null) {
+        while ((document = query.next()) != null) {
             line.setLength(0);
             if (asArray) {
                 line.append(documents == 0 ? "[\n" : ",\n");
@@ -150,17 +172,19 @@ public final class Exporter {
         return documents;
     }
 
-    private long table(Answer answer, Writer writer, Path waiting) throws IOException {
+    private long table(DocumentQuery query, Writer writer, Path waiting) throws IOException {
         try (CsvTable table = new CsvTable(waiting)) {
             long documents = 0;
             Value.Struct document;
-            while ((document = answer.next()) != null) {
+            while ((document = query.next()) != null) {
                 table.add(document);
                 documents++;
                 progress.update(documents, total, documents);
             }
             table.write(writer);
             return documents;
+        } catch (UncheckedIOException unwritable) { // so says the library that writes tables
+            throw unwritable.getCause();
         }
     }
 }

@@ -10,7 +10,9 @@ import io.ibid.cli.terminal.ProgressBar;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public final class Importer {
     private final StatementClient client;
     private final String statement;
     private final String collection;
+    private final Conflict conflict;
     private final ProgressBar progress;
     private long read;
     private long written;
@@ -44,6 +47,7 @@ public final class Importer {
     public Importer(StatementClient client, String collection, Conflict conflict, ProgressBar progress) {
         this.client = client;
         this.collection = collection;
+        this.conflict = conflict;
         this.statement = "INSERT INTO " + Names.quoted(collection) + " DOCUMENTS (:documents)" + conflict.clause;
         this.progress = progress;
     }
@@ -57,16 +61,21 @@ public final class Importer {
      */
     public String run(DocumentSource documents, Cancellation cancellation) {
         List<Value> batch = new ArrayList<>();
+        Set<Value> ids = new HashSet<>();
         long bytes = 0;
         int firstLine = 0;
         Value.Struct document;
         while ((document = next(documents)) != null) {
+            Value id = document.get("_id");
+            // A statement takes each id once. The next one finds the document, as it finds those that are older.
             boolean isFull = batch.size() == BATCH_DOCUMENTS_MAX
-                    || (!batch.isEmpty() && bytes + documents.bytesOfLast() > BATCH_BYTES_MAX);
+                    || (!batch.isEmpty() && bytes + documents.bytesOfLast() > BATCH_BYTES_MAX)
+                    || (conflict != Conflict.FAIL && ids.contains(id));
             if (isFull) {
                 write(documents.name(), firstLine, batch);
                 progress.update(documents.position(), documents.size(), read);
                 bytes = 0;
+                ids.clear();
                 if (cancellation.isRequested()) {
                     throw CommandFailure.failure("stopped before line " + documents.line() + kept());
                 }
@@ -75,6 +84,9 @@ public final class Importer {
                 firstLine = documents.line();
             }
             batch.add(document);
+            if (!id.equals(Value.MISSING)) {
+                ids.add(id);
+            }
             bytes += documents.bytesOfLast();
         }
         if (!batch.isEmpty()) {

@@ -2,8 +2,10 @@ package io.ibid.cli.shell;
 
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.OutputFailure;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /** Streams that nobody answers on: pipes and files. */
 record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Screen {
@@ -31,6 +33,7 @@ record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Sc
         private final Screen screen;
         private final OutputFormat format;
         private final CountDownLatch ended = new CountDownLatch(1);
+        private volatile @Nullable OutputFailure unwritten;
 
         Log(Screen screen, OutputFormat format) {
             this.screen = screen;
@@ -40,13 +43,16 @@ record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Sc
         @Override
         public void show(LiveTable state) {
             PrintWriter out = screen.out();
-            if (format == OutputFormat.JSON) {
-                out.println(state.json());
-            } else {
-                state.lines(screen.columns(), LINES_MAX).forEach(out::println);
-                out.println("(" + state.summary() + ")");
-            }
-            if (out.checkError()) { // nobody reads it any more
+            try {
+                if (format == OutputFormat.JSON) {
+                    out.println(state.json());
+                } else {
+                    state.lines(screen.columns(), LINES_MAX).forEach(out::println);
+                    out.println("(" + state.summary() + ")");
+                }
+                out.flush();
+            } catch (OutputFailure failure) { // for whoever waits, not for the thread that has the news
+                unwritten = failure;
                 end();
             }
         }
@@ -59,6 +65,10 @@ record StreamScreen(PrintWriter out, PrintWriter err, int columns) implements Sc
         @Override
         public void await() throws InterruptedException {
             ended.await();
+            OutputFailure failure = unwritten;
+            if (failure != null) {
+                throw failure;
+            }
         }
 
         @Override

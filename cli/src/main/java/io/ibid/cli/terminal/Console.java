@@ -2,6 +2,7 @@ package io.ibid.cli.terminal;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +14,13 @@ import java.nio.charset.StandardCharsets;
 public final class Console {
     private Console() {}
 
+    /** What cannot be written to it ends the command with an {@link OutputFailure}. */
     public static PrintWriter stdout() {
-        return writer(FileDescriptor.out);
+        return writer(new StandardOutput());
     }
 
     public static PrintWriter stderr() {
-        return writer(FileDescriptor.err);
+        return writer(new FileOutputStream(FileDescriptor.err));
     }
 
     /** The width of the terminal that stdout is, or {@link Integer#MAX_VALUE} when it is none. */
@@ -65,7 +67,7 @@ public final class Console {
         return sentence.substring(0, caret) + " ".repeat(width) + "^";
     }
 
-    private static PrintWriter writer(FileDescriptor stream) {
-        return new PrintWriter(new OutputStreamWriter(new FileOutputStream(stream), StandardCharsets.UTF_8), true);
+    private static PrintWriter writer(OutputStream stream) {
+        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
 }

@@ -1,12 +1,11 @@
 package io.ibid.cli.examples;
 
+import io.ibid.cli.Launched;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +18,7 @@ final class Example implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 40;
 
     /** The class path is longer than a command may be for some who start it. */
-    static final Map<String, String> ENVIRONMENT = Map.of("CLASSPATH", System.getProperty("java.class.path"));
+    static final Map<String, String> ENVIRONMENT = Map.of("CLASSPATH", Launched.CLASS_PATH);
 
     /** Ended with this JVM, however a run is broken off. */
     private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
@@ -45,14 +44,7 @@ final class Example implements AutoCloseable {
         String[] words = command.split(" ");
         String name = words[2];
         String type = name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1) + ".java";
-        List<String> java = new ArrayList<>();
-        java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (flag.startsWith("--")) { // what newer JDKs want to hear before they load native code
-                java.add(flag);
-            }
-        }
-        java.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        List<String> java = Launched.java("-Xmx128m", "-XX:+UseSerialGC");
         java.add(examples.resolve(name).resolve(type).toString());
         java.addAll(List.of(words).subList(3, words.length));
         return java;

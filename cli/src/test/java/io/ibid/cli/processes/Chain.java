@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server and two small peers as processes; the end reaches the server only through the middle:
@@ -27,6 +28,7 @@ final class Chain implements AutoCloseable {
 
     private final Path folder;
     private final List<String> collections;
+    private final @Nullable WrongClock clock;
     private final SlowCable inner = new SlowCable("middle-server");
     private final SlowCable outer = new SlowCable("end-middle");
     private final Child[] members = new Child[ROLES];
@@ -34,8 +36,14 @@ final class Chain implements AutoCloseable {
 
     /** @param collections what the small peers subscribe to */
     Chain(Path folder, List<String> collections) throws IOException {
+        this(folder, collections, null);
+    }
+
+    /** @param clock that the middle goes by; null: the machine's */
+    Chain(Path folder, List<String> collections, @Nullable WrongClock clock) throws IOException {
         this.folder = folder;
         this.collections = collections;
+        this.clock = clock;
         try {
             for (Role role : Role.values()) {
                 start(role);
@@ -49,7 +57,10 @@ final class Chain implements AutoCloseable {
 
     /** Starts a member that is not running. */
     void start(Role role) throws IOException {
-        Child member = Child.start(role.name().toLowerCase(Locale.ROOT), folder, arguments(role));
+        String name = role.name().toLowerCase(Locale.ROOT);
+        Child member = role == Role.MIDDLE && clock != null
+                ? Child.startWithClock(name, folder, clock, arguments(role))
+                : Child.start(name, folder, arguments(role));
         members[role.ordinal()] = member;
         synchronized (endpoints) {
             endpoints[role.ordinal()] = member.http();

@@ -1,18 +1,19 @@
 package io.ibid.cli.processes;
 
+import io.ibid.cli.Launched;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -53,27 +54,41 @@ final class Child implements AutoCloseable {
      * @param folder for its stderr, in a file of its own for each start
      */
     static Child start(String name, Path folder, String... arguments) throws IOException {
-        return start(name, folder, Map.of(), List.of(), arguments);
+        return start(name, folder, Map.of(), command -> {}, arguments);
     }
 
     /** Likewise, with more environment variables. */
     static Child start(String name, Path folder, Map<String, String> environment, String... arguments)
             throws IOException {
-        return start(name, folder, environment, List.of(), arguments);
+        return start(name, folder, environment, command -> {}, arguments);
     }
 
     /** Likewise, for a process that cannot make a file longer than so many KiB: its disk is full when it tries. */
     static Child startWithFullDisk(String name, Path folder, int fileKib, String... arguments) throws IOException {
         List<String> limited = List.of("bash", "-c", "ulimit -f \"$0\" && exec \"$@\"", String.valueOf(fileKib));
-        return start(name, folder, Map.of(), limited, arguments);
+        return start(name, folder, Map.of(), command -> command.addAll(0, limited), arguments);
+    }
+
+    /** Likewise, for a process that has another clock than the machine. */
+    static Child startWithClock(String name, Path folder, WrongClock clock, String... arguments) throws IOException {
+        return start(
+                name,
+                folder,
+                Map.of(),
+                command -> Collections.replaceAll(command, Launched.CLASS_PATH, clock.classPath()),
+                arguments);
     }
 
     private static Child start(
-            String name, Path folder, Map<String, String> environment, List<String> wrapper, String... arguments)
+            String name,
+            Path folder,
+            Map<String, String> environment,
+            Consumer<List<String>> change,
+            String... arguments)
             throws IOException {
         Path log = Files.createTempFile(folder, name + "-", ".log");
         ProcessBuilder builder = builder(arguments);
-        builder.command().addAll(0, wrapper);
+        change.accept(builder.command());
         builder.environment().putAll(environment);
         Process process = builder.redirectError(log.toFile()).start();
         STARTED.add(process);
@@ -115,19 +130,10 @@ final class Child implements AutoCloseable {
     }
 
     private static ProcessBuilder builder(String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (flag.startsWith("--")) { // what newer JDKs want to hear before they load native code
-                command.add(flag);
-            }
-        }
-        // Most of these processes live for seconds: a second compiler never pays, nor does a collector with threads of
-        // its own.
-        // Servers have one all the same, because it is them who must answer while others read much.
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        command.add(arguments[0].equals("serve") ? "-XX:+UseG1GC" : "-XX:+UseSerialGC");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.ibid.cli.Main"));
+        // Most need no collector with threads of its own. Servers have one, because it is them who must answer while
+        // others read much.
+        String collector = arguments[0].equals("serve") ? "-XX:+UseG1GC" : "-XX:+UseSerialGC";
+        List<String> command = Launched.ibid("-Xmx256m", collector);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
     }

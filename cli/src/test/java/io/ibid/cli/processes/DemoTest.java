@@ -2,6 +2,8 @@ package io.ibid.cli.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +25,14 @@ class DemoTest {
 
     @Test
     void a_server_that_cannot_start_is_named_with_its_reason() throws Exception {
-        Child.Ended demo = Child.run(folder, "demo", "--once", "--http", "127.0.0.1:99999");
-        assertThat(demo.code()).isNotZero();
-        assertThat(demo.err()).contains("server ended before it served: ").contains("99999");
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String port = String.valueOf(taken.getLocalPort());
+            Child.Ended demo = Child.run(folder, "demo", "--once", "--http", "127.0.0.1:" + port);
+            assertThat(demo.code()).isEqualTo(1);
+            assertThat(demo.err())
+                    .startsWith("error: server ended before it served: ")
+                    .contains(port)
+                    .doesNotContain(": error: ");
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,11 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links and disks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
+/** Links, disks and clocks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class FaultsTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final String THINGS = "things";
+    private static final String TURNS = "turns";
     /** Longer than a link may be silent. */
     private static final long FROZEN_MS = 14_000;
 
@@ -63,15 +65,50 @@ class FaultsTest {
         middle.thaw();
     }
 
+    @Test
+    void the_last_writer_wins_and_nothing_is_lost_although_a_clock_jumps_by_days() throws Exception {
+        WrongClock clock = new WrongClock(folder);
+        whileAllWrite(new Chain(folder, List.of(THINGS, TURNS), clock), chain -> {
+            chain.endpoint(Role.MIDDLE).require("INSERT INTO turns DOCUMENTS ({'_id': 'turn', 'n': 0})");
+            chain.awaitAgreement(TURNS, 60_000);
+            int turn = 0;
+            for (int daysAhead : new int[] {1, 0, 2}) {
+                clock.jumpTo(Duration.ofDays(daysAhead));
+                for (Role author : List.of(Role.MIDDLE, Role.END)) {
+                    turn++;
+                    chain.endpoint(author).require("UPDATE turns SET n = " + turn + " WHERE _id = 'turn'");
+                    assertThat(chain.awaitAgreement(TURNS, 60_000).counter())
+                            .as("what all see after the turn of %s, %s days ahead", author, daysAhead)
+                            .isEqualTo(turn);
+                }
+                assertThat(daysAhead(chain.endpoint(Role.MIDDLE)))
+                        .as("the process goes by this clock")
+                        .isEqualTo(daysAhead);
+            }
+        });
+    }
+
+    private static long daysAhead(Endpoint endpoint) throws IOException {
+        Value.Struct row = endpoint.require("SELECT times.start AS now FROM system:active_requests")
+                .items()
+                .getFirst();
+        Instant now = Instant.parse(((Value.Text) row.get("now")).value());
+        return Duration.between(Instant.now(), now.plusSeconds(60)).toDays();
+    }
+
     /** What happens while the members of a chain write. */
     private interface Trouble {
         void happen(Chain chain) throws Exception;
     }
 
     private void whileAllWrite(Trouble trouble) throws Exception {
+        whileAllWrite(new Chain(folder, List.of(THINGS)), trouble);
+    }
+
+    private void whileAllWrite(Chain members, Trouble trouble) throws Exception {
         List<Writer> writers = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
-        try (Chain chain = new Chain(folder, List.of(THINGS))) {
+        try (Chain chain = members) {
             for (Role role : Role.values()) {
                 chain.endpoint(role)
                         .require("INSERT INTO " + THINGS + " INITIAL DOCUMENTS ({'_id': '" + Writer.COUNTER + "'})");

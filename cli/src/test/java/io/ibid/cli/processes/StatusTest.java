@@ -119,6 +119,7 @@ class StatusTest {
                             "last_commit_acked",
                             "last_error",
                             "received",
+                            "refused",
                             "role",
                             "sent",
                             "status",
