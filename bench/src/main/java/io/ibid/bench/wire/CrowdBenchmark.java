@@ -7,12 +7,13 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many small peers on one, all in this process and in memory: how many documents a second arrive at them together when one after another
- * is written, until all have the last one. The reference is a single peer.
+ * Many small peers in memory on one server, which writes to the disk, all in this process: how many documents a second arrive at them together when
+ * one after another is written at the server, until all have the last one. The reference is a single peer.
  *
  * @param documents of a round
  */
@@ -20,16 +21,16 @@ record CrowdBenchmark(String name, int peers, int documents) implements Benchmar
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
         int rounds = Math.min(settings.rounds(), 3);
-        List<Double> one = rates(1, rounds);
-        List<Double> all = rates(peers, rounds);
+        List<Double> one = rates(1, rounds, settings.folder().resolve("one"));
+        List<Double> all = rates(peers, rounds, settings.folder().resolve("all"));
         double alone = one.stream().mapToDouble(value -> value).sorted().toArray()[one.size() / 2];
         return List.of(Figure.of(name, "one-peer", all, alone, "docs/s", Better.HIGHER, null));
     }
 
-    private List<Double> rates(int size, int rounds) throws InterruptedException {
+    private List<Double> rates(int size, int rounds, Path folder) throws InterruptedException {
         List<Double> rates = new ArrayList<>();
         try (Peers opened = new Peers()) {
-            OpenDatabase hub = opened.open();
+            OpenDatabase hub = opened.server(folder);
             List<OpenDatabase> crowd = new ArrayList<>();
             for (int i = 0; i < size; i++) {
                 crowd.add(opened.open(hub));

@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What both ends of an idle link keep in the heap, links and dictionaries included: the same databases connected and not. Half of the
- * difference is one end's.
+ * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links take that carry no session.
  *
  * @param sessions partners of one peer
  */
@@ -22,6 +21,7 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
 
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
+        double link = linkKib();
         List<Double> kib = new ArrayList<>();
         try (Peers peers = new Peers()) {
             OpenDatabase hub = peers.open();
@@ -36,10 +36,10 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
             for (int round = 0; round < Math.min(settings.rounds(), 3); round++) {
                 Thread.sleep(FORGOTTEN_AFTER_MS);
                 long connected = heapBytes();
-                partners.forEach(OpenDatabase::stopSync);
+                partners.forEach(partner -> Peers.connect(partner));
                 long alone = heapBytes();
-                kib.add((connected - alone) / 2.0 / sessions / 1024);
-                partners.forEach(partner -> partner.startSync(List.of(), hub.listening()));
+                kib.add(perEnd(connected - alone) - link);
+                partners.forEach(partner -> Peers.connect(partner, hub));
                 Peers.await(
                         "the sessions",
                         () -> Peers.number(
@@ -47,7 +47,33 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
                                 == sessions);
             }
         }
-        return List.of(Figure.of(name, "goal", kib, KIB_MAX, "KiB", Better.LOWER, KIB_MAX));
+        return List.of(
+                Figure.of(name, "goal", kib, KIB_MAX, "KiB", Better.LOWER, KIB_MAX),
+                Figure.of(
+                        name + "-link",
+                        "its link",
+                        kib.stream().map(own -> own + link).toList(),
+                        link,
+                        "KiB",
+                        Better.LOWER,
+                        null));
+    }
+
+    private double linkKib() throws InterruptedException {
+        double kib = 0;
+        for (int round = 0; round < 3; round++) { // the first one loads what stays
+            long connected;
+            try (BareLinks links = new BareLinks(sessions)) {
+                links.await();
+                connected = heapBytes();
+            }
+            kib = perEnd(connected - heapBytes());
+        }
+        return kib;
+    }
+
+    private double perEnd(long bytes) {
+        return bytes / 2.0 / sessions / 1024;
     }
 
     private static long heapBytes() throws InterruptedException {

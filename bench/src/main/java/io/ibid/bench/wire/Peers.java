@@ -7,6 +7,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,20 +18,47 @@ final class Peers implements AutoCloseable {
     private static final String DATABASE = "wire";
     private static final long LIMIT_NS = 120_000_000_000L;
     private static final int BATCH = 1_000;
+    private static final List<String> ANY_PORT = List.of("127.0.0.1:0");
 
     private final List<OpenDatabase> opened = new ArrayList<>();
 
     /** A peer in memory that listens and keeps connections to these. */
     OpenDatabase open(OpenDatabase... partners) {
-        OpenDatabase peer = OpenDatabase.open(DatabaseOptions.peer(null, DATABASE));
-        opened.add(peer);
-        peer.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-        peer.startSync(
-                List.of("127.0.0.1:0"),
-                Arrays.stream(partners)
-                        .map(partner -> partner.listening().getFirst())
-                        .toList());
+        return wanting("SELECT * FROM c", partners);
+    }
+
+    /** Likewise, but one that wants something else. */
+    OpenDatabase wanting(String query, OpenDatabase... partners) {
+        OpenDatabase peer = start(DatabaseOptions.peer(null, DATABASE));
+        peer.subscribe(query, Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
+        peer.startSync(ANY_PORT, addresses(partners));
         return peer;
+    }
+
+    /** A server, which writes to the disk and takes everything. */
+    OpenDatabase server(Path folder) {
+        OpenDatabase server = start(DatabaseOptions.server(folder, DATABASE));
+        server.startSync(ANY_PORT, List.of());
+        return server;
+    }
+
+    private OpenDatabase start(DatabaseOptions options) {
+        OpenDatabase peer = OpenDatabase.open(options);
+        opened.add(peer);
+        return peer;
+    }
+
+    /** Keeps connections to these from now on, and to nobody else. */
+    static void connect(OpenDatabase peer, OpenDatabase... partners) {
+        peer.changeSync(ANY_PORT, addresses(partners), failure -> {
+            throw failure;
+        });
+    }
+
+    private static List<String> addresses(OpenDatabase... partners) {
+        return Arrays.stream(partners)
+                .map(partner -> partner.listening().getFirst())
+                .toList();
     }
 
     static void execute(OpenDatabase peer, String statement, Value.Struct arguments) {

@@ -16,9 +16,6 @@ import java.util.concurrent.locks.LockSupport;
  * a cost that grows with the changes and not with the documents has a ratio of one or less.
  */
 record ReturnBenchmark(String name, int documents) implements Benchmark {
-    /** 100,000 changes a second. */
-    private static final double MICROS_MAX = 10;
-
     private static final long LOOK_NANOS = 20_000;
 
     /** Until Java's compilers have seen enough of it. */
@@ -44,7 +41,7 @@ record ReturnBenchmark(String name, int documents) implements Benchmark {
             }
         }
         double one = few.stream().mapToDouble(value -> value).sorted().toArray()[few.size() / 2];
-        return List.of(Figure.of(name, "a-tenth-of-it", many, one, "us/change", Better.LOWER, MICROS_MAX));
+        return List.of(Figure.of(name, "a-tenth-of-it", many, one, "us/change", Better.LOWER, null));
     }
 
     private static double micros(OpenDatabase author, OpenDatabase reader, int changes, int value)

@@ -11,6 +11,7 @@ public final class WireBenchmarks {
         return List.of(
                 new OneFieldBenchmark("wire/one-field", 20),
                 new ReturnBenchmark("wire/return", 20_000),
+                new ScanBenchmark("wire/scan", 50_000),
                 new EqualSetsBenchmark("wire/equal-sets", 100_000, 0),
                 new EqualSetsBenchmark("wire/differences", 20_000, 100),
                 new HopsBenchmark("wire/five-hops", 5, 50),
@@ -19,6 +20,6 @@ public final class WireBenchmarks {
                 new GrowthBenchmark("wire/growth", 1_000, 100),
                 new SustainedBenchmark("wire/sustained-updates", 4, 5),
                 new CrowdBenchmark("wire/hundred-peers", 100, 200),
-                new IdleBenchmark("wire/idle-session", 20));
+                new IdleBenchmark("wire/idle-session", 60));
     }
 }

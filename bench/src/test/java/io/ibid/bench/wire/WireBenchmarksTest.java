@@ -24,6 +24,7 @@ class WireBenchmarksTest {
                 .containsExactly(
                         "wire/one-field",
                         "wire/return",
+                        "wire/scan",
                         "wire/equal-sets",
                         "wire/differences",
                         "wire/five-hops",
@@ -43,6 +44,11 @@ class WireBenchmarksTest {
     @Test
     void a_return_is_timed_for_each_change() throws Exception {
         assertThat(value(new ReturnBenchmark("wire/test", 1_000))).isPositive();
+    }
+
+    @Test
+    void what_a_partner_looks_through_is_timed_for_each_change() throws Exception {
+        assertThat(value(new ScanBenchmark("wire/test", 1_000))).isPositive();
     }
 
     @Test

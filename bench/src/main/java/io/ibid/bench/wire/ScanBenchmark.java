@@ -1,0 +1,45 @@
+package io.ibid.bench.wire;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.Better;
+import io.ibid.bench.Figure;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each change that its partner had
+ * to look at.
+ */
+record ScanBenchmark(String name, int documents) implements Benchmark {
+    /** 100,000 changes a second. */
+    private static final double MICROS_MAX = 10;
+
+    private static final int WARM_UP_ROUNDS = 10;
+
+    @Override
+    public List<Measurement> run(Settings settings) throws InterruptedException {
+        List<Double> micros = new ArrayList<>();
+        try (Peers peers = new Peers()) {
+            OpenDatabase author = peers.open();
+            OpenDatabase reader = peers.wanting("SELECT * FROM c WHERE number < 0", author);
+            Peers.fill(author, 0, documents);
+            for (int round = 1; round <= WARM_UP_ROUNDS + settings.rounds(); round++) {
+                Peers.awaitQuiet(List.of(author, reader)); // until each knows where it stands with the other
+                Peers.connect(reader);
+                Peers.execute(author, "UPDATE c SET late = " + round, Value.Struct.EMPTY);
+                Peers.execute(author, "INSERT INTO c DOCUMENTS ({'number': -1})", Value.Struct.EMPTY);
+                int wanted = round;
+                Peers.connect(reader, author);
+                long nanos = Peers.await("the last change", () -> Peers.count(reader) == wanted);
+                if (round > WARM_UP_ROUNDS) {
+                    micros.add(nanos / 1e3 / documents);
+                }
+            }
+        }
+        return List.of(Figure.of(name, "goal", micros, MICROS_MAX, "us/change", Better.LOWER, MICROS_MAX));
+    }
+}
