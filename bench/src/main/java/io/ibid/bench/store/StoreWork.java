@@ -66,10 +66,18 @@ sealed interface StoreWork {
     }
 
     /** Changes one field of one document a transaction. */
-    record Update(int threads, int loaded, int updates) implements StoreWork {
+    record Update(int threads, List<String> ids, int updates) implements StoreWork {
+        Update(int threads, int loaded, int updates) {
+            this(threads, Documents.loadedIds(loaded), updates);
+        }
+
+        @Override
+        public int loaded() {
+            return ids.size();
+        }
+
         @Override
         public double measure(StoreSide side, int slice) throws InterruptedException {
-            List<String> ids = Documents.loadedIds(loaded);
             return perSecond(updates, threads, thread -> {
                 Random random = new Random(slice * 100L + thread);
                 for (int i = thread; i < updates; i += threads) {
@@ -80,7 +88,16 @@ sealed interface StoreWork {
     }
 
     /** Reads whole documents by id. */
-    record Select(int threads, int loaded, int reads) implements StoreWork {
+    record Select(int threads, List<String> ids, int reads) implements StoreWork {
+        Select(int threads, int loaded, int reads) {
+            this(threads, Documents.loadedIds(loaded), reads);
+        }
+
+        @Override
+        public int loaded() {
+            return ids.size();
+        }
+
         @Override
         public boolean writes() {
             return false;
@@ -88,7 +105,6 @@ sealed interface StoreWork {
 
         @Override
         public double measure(StoreSide side, int slice) throws InterruptedException {
-            List<String> ids = Documents.loadedIds(loaded);
             return perSecond(reads, threads, thread -> {
                 Random random = new Random(slice * 100L + thread);
                 for (int i = thread; i < reads; i += threads) {

@@ -25,16 +25,28 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     /** How many files the journal may have. They are half as long as a memory table: their sum bounds what is replayed after a crash. */
     private static final int FILES_MAX = 8;
 
+    /**
+     * A reader steps over each key that was removed in the memory table, about 0.2 µs for one. A file has neither the key nor its removal,
+     * so with this many the table becomes a file, however much room it has left.
+     */
+    private static final long REMOVALS_MAX = 65_536;
+
+    private static final long COUNT_EVERY_BYTES = 256 << 10;
+
     private final Path directory;
     private final RocksDB database;
     private final WriteOptions unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
+    private final FlushOptions inBackground = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
     private final ManifestMark manifest;
     private final Journal journal;
     private final long begin;
     /** What RocksDB's files held when the manifest was marked last. */
     private volatile long marked = -1;
+
+    /** The position in the journal at which removals were counted last. */
+    private long counted;
 
     /** Brings in what the journal holds of earlier processes. */
     JournalledWrites(Path directory, RocksDB database, Settings settings, ManifestMark manifest) throws IOException {
@@ -60,7 +72,22 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
      * @param batch in RocksDB's form
      */
     synchronized void write(byte[] batch) throws IOException {
-        apply(batch, journal.append(batch));
+        long position = journal.append(batch);
+        apply(batch, position);
+        if (position - counted >= COUNT_EVERY_BYTES) {
+            counted = position;
+            boundRemovals();
+        }
+    }
+
+    private void boundRemovals() {
+        try {
+            if (database.getLongProperty("rocksdb.num-deletes-active-mem-table") >= REMOVALS_MAX) {
+                database.flush(inBackground);
+            }
+        } catch (RocksDBException cause) {
+            throw Failures.of(directory, "flush", cause);
+        }
     }
 
     private void apply(byte[] entry, long position) {
@@ -126,7 +153,8 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     @Override
     public void close() throws IOException {
         try (onlyFiles;
-                untilDone) {
+                untilDone;
+ inBackground) {
             journal.close();
         }
     }

@@ -1,5 +1,9 @@
 package io.ibid.peer.rocksdb;
 
+import java.util.Properties;
+import java.util.Objects;
+import org.rocksdb.DBOptions;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -37,7 +41,7 @@ final class Settings implements AutoCloseable {
 
     Settings(Profile profile) {
         this.profile = profile;
-        options = new Options()
+        options = withInsertHints()
                 .setCreateIfMissing(true)
                 // For folders of versions that used RocksDB's log. The default mode opens after a flipped bit in it and
                 // drops every acknowledged batch behind it.
@@ -77,6 +81,19 @@ final class Settings implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(2);
+    }
+
+    /**
+     * Lets the memory table remember for each first byte of a key, which names a table, where it inserted last. Most keys of a commit
+     * follow those of the one before, and need no search then. RocksDB's Java classes take this option as text only.
+     */
+    private static Options withInsertHints() {
+        Properties text = new Properties();
+        text.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:1");
+        try (DBOptions database = new DBOptions().setAllowConcurrentMemtableWrite(false);
+                ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text)) {
+            return new Options(database, Objects.requireNonNull(family, "RocksDB does not know " + text));
+        }
     }
 
     @Override

@@ -11,18 +11,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A writer that releases the turn is going to wait for the disk anyway. When the core asks for a sync while that writer drives the
  * loop, the job is left for the writer, who takes it with {@link #help} before it parks; this is the leader of a group commit, without
- * two thread switches. Every other sync goes to the thread, which the first of them starts. The core asks for the next sync only after the last one is done, so there
- * is at most one job.
+ * two thread switches. Every other sync goes to the thread, which the first of them starts, and no writer takes it from there: the thread goes from
+ * sync to sync without sleeping, while a writer would have to wake it for the next one. The core asks for the next sync only after the last one is
+ * done, so there is at most one job.
  */
 public final class SyncLane implements Offload, AutoCloseable {
     private final Loop loop;
-    private final AtomicReference<@Nullable Runnable> job = new AtomicReference<>();
+    private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
     private final Thread thread;
     /** Loop only. */
     private boolean started;
 
     private volatile @Nullable Thread helper;
     private volatile boolean closed;
+
+    /** A sync, and the thread that is to run it. */
+    private record Job(Runnable work, Thread runner) {}
 
     public SyncLane(String name, Loop loop) {
         this.loop = loop;
@@ -41,11 +45,12 @@ public final class SyncLane implements Offload, AutoCloseable {
             Throwable outcome = failure;
             loop.runSoon(() -> done.accept(outcome));
         };
-        if (!job.compareAndSet(null, next)) {
+        Thread current = Thread.currentThread();
+        Thread runner = helper == current ? current : thread;
+        if (!job.compareAndSet(null, new Job(next, runner))) {
             throw new AssertionError("a sync was asked for while another one waits");
         }
-        Thread current = Thread.currentThread();
-        if (helper != current && current != thread) {
+        if (runner != current) {
             wake();
         }
     }
@@ -72,30 +77,35 @@ public final class SyncLane implements Offload, AutoCloseable {
         });
     }
 
-    /** Runs the waiting sync, if there is one, on this thread. */
+    /** Runs the sync that was left for this thread, if there is one. */
     public boolean help() {
-        Runnable next = job.getAndSet(null);
+        Job next = job.get();
+        return next != null && next.runner == Thread.currentThread() && runWaiting();
+    }
+
+    private boolean runWaiting() {
+        Job next = job.getAndSet(null);
         if (next == null) {
             return false;
         }
-        next.run();
+        next.work.run();
         return true;
     }
 
     private void serve() {
         while (!closed) {
-            if (!help()) {
+            if (!runWaiting()) {
                 LockSupport.park(this);
             }
         }
-        help();
+        runWaiting();
     }
 
     @Override
     public void close() {
         closed = true;
         if (!started) {
-            help();
+            runWaiting();
             return;
         }
         LockSupport.unpark(thread);
