@@ -70,6 +70,28 @@ class HeldTest extends SessionScene {
     }
 
     @Test
+    void a_supplier_that_is_overrun_by_commits_stops_watching_them_and_asks() {
+        lab = Lab.crowded();
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "c", "color", "blue"));
+        deviceBack();
+        assertThat(color("c")).isEqualTo("blue");
+
+        for (int i = 0; i < 5_000; i++) {
+            int km = i;
+            lab.begin(server, t -> Lab.insert(t, "cars", "other", "color", "green", "km", km));
+        }
+        paint(server, lab, "c", "red");
+        lab.run(10_000);
+
+        assertThat(said()).isNotEmpty();
+        assertThat(color("c")).isEqualTo("red");
+        assertThat(color("other")).isEqualTo("nothing");
+    }
+
+    @Test
     void a_document_that_was_deleted_meanwhile_is_gone() {
         deviceAway();
         lab.write(server, t -> Lab.delete(t, "cars", "c"));

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A quiet little world for scripted scenes: peers that do what the test says, on links of one millisecond, with every frame on record. */
@@ -37,6 +38,9 @@ final class Lab {
     private final Machine machine;
     private final Ablation ablation;
     private final SplittableRandom random = new SplittableRandom(1);
+
+    /** Then PINGs are not on record: there are millions. */
+    private boolean daysPass;
 
     /** A frame on its way, and what it says; {@code bytes} is what TCP carries. */
     record Sent(String from, String to, int bytes, List<Message> messages, long atUs) {
@@ -79,6 +83,12 @@ final class Lab {
                 500);
     }
 
+    /** With disks so slow that thousands of commits share a sync. */
+    static Lab crowded() {
+        Machine machine = new Machine(1, 1, 500_000, 1L << 40, 0, 16 << 10, 1 << 20, 8 << 20, 256 << 20, false);
+        return new Lab(Ablation.NONE, machine, 500);
+    }
+
     private Lab(Ablation ablation, Machine machine, long latencyUsMax) {
         this.ablation = ablation;
         this.machine = machine;
@@ -96,7 +106,9 @@ final class Lab {
             for (Message message = reader.next(); message != null; message = reader.next()) {
                 messages.add(message);
             }
-            sent.add(new Sent(from, to, LENGTH_BYTES + frame.length, messages, time.nowUs()));
+            if (!daysPass || !messages.stream().allMatch(Message.Ping.class::isInstance)) {
+                sent.add(new Sent(from, to, LENGTH_BYTES + frame.length, messages, time.nowUs()));
+            }
         });
     }
 
@@ -129,11 +141,22 @@ final class Lab {
     }
 
     void run(long ms) {
+        daysPass = ms >= TimeUnit.DAYS.toMillis(1);
         time.runUntil(time.nowUs() + ms * 1_000);
+        daysPass = false;
     }
 
     /** One local transaction, waited for. */
     void write(SimulatedPeer peer, Consumer<Transaction> writes) {
+        List<Decided> outcome = begin(peer, writes);
+        while (outcome.isEmpty()) {
+            run(1);
+        }
+        assertThat(outcome.getFirst()).isInstanceOf(Decided.Committed.class);
+    }
+
+    /** Likewise, not waited for: the list gets its outcome. */
+    List<Decided> begin(SimulatedPeer peer, Consumer<Transaction> writes) {
         List<Decided> outcome = new ArrayList<>();
         Database database = process(peer).database();
         database.submit(
@@ -144,10 +167,7 @@ final class Lab {
                     return transaction.seal();
                 },
                 outcome::add);
-        while (outcome.isEmpty()) {
-            run(1);
-        }
-        assertThat(outcome.getFirst()).isInstanceOf(Decided.Committed.class);
+        return outcome;
     }
 
     static SimulatedPeer.Process process(SimulatedPeer peer) {

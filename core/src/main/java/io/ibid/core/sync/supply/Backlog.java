@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
     private static final int DOCUMENTS_PER_LOOK = 64;
 
+    /** Each holds on to a snapshot. */
+    static final int COMMITS_MAX = 4_096;
+
     private final SupplyLanes lanes;
     private final boolean ignoresDepartures;
     private final Queue<Pending> commits = new ArrayDeque<>(1);
@@ -53,6 +56,11 @@ final class Backlog {
 
     boolean isEmpty() {
         return commits.isEmpty();
+    }
+
+    /** Whether commits come faster than they are looked at, and have for long. */
+    boolean isOverrun() {
+        return commits.size() > COMMITS_MAX;
     }
 
     /** Looks at some documents. */

@@ -6,6 +6,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -95,7 +96,10 @@ final class SupplyPump {
     }
 
     private void run() {
-        if (!backlog.isEmpty()) {
+        if (backlog.isOverrun()) {
+            // The next session reads each document once, and asks what is held instead of watching it leave.
+            session.fail(FaultCode.BUSY, "more than " + Backlog.COMMITS_MAX + " commits wait to be looked at");
+        } else if (!backlog.isEmpty()) {
             backlog.look();
             wake();
         } else if (session.queuedBytes() <= QUEUED_BYTES_MAX) {
