@@ -263,7 +263,7 @@ final class Partners {
 
     /** Any thread. */
     List<Value.Struct> subscriptionRows() {
-        return rows.subscriptions();
+        return rows.subscriptions().stream().map(SubscriptionStatus::row).toList();
     }
 
     /** Any thread. */

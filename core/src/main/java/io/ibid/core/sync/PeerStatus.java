@@ -50,6 +50,8 @@ record PeerStatus(
             long byPermission,
             long bySubscription) {
 
+        private static final Value.Struct NOTHING_REFUSED = refused(new Refusals());
+
         static Counted of(Session session, SupplyTally tally) {
             ReceiveSide receive = session.receive();
             return new Counted(
@@ -57,7 +59,7 @@ record PeerStatus(
                     session.link().remoteAddress(),
                     new Waiting(tally.unacknowledgedDocuments(), tally.unacknowledgedBytes()),
                     receive == null ? 0 : receive.causalGaps(),
-                    refused(receive == null ? new Refusals() : receive.refusals()),
+                    receive == null || receive.refusals().isEmpty() ? NOTHING_REFUSED : refused(receive.refusals()),
                     tally.withheldByScope(),
                     tally.withheldByPermission(),
                     tally.passedOver);

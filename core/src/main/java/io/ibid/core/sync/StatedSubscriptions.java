@@ -63,7 +63,7 @@ final class StatedSubscriptions implements SystemCollection {
         }
         stated.forEach((id, query) -> {
             if (!shown.contains(id)) {
-                rows.add(StatusRows.waiting(query));
+                rows.add(new SubscriptionStatus(query, List.of()).row());
             }
         });
         return rows;

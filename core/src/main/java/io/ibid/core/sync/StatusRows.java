@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record StatusRows(
         List<PartnerStatus> partners,
         List<PeerStatus> peers,
-        List<Value.Struct> subscriptions,
+        List<SubscriptionStatus> subscriptions,
         SortedMap<String, Long> causalGaps) {
 
     static final StatusRows NONE =
@@ -79,8 +79,8 @@ record StatusRows(
             }
             peers.add(PeerStatus.of(known, session, status));
         }
-        List<Value.Struct> subscriptions = new ArrayList<>();
-        input.wanted().forEach(query -> subscriptions.add(subscription(query, connected)));
+        List<SubscriptionStatus> subscriptions = new ArrayList<>();
+        input.wanted().forEach(query -> subscriptions.add(SubscriptionStatus.of(query, connected)));
         return new StatusRows(
                 List.copyOf(info),
                 List.copyOf(peers),
@@ -92,34 +92,5 @@ record StatusRows(
         ReceiveSide receive = session == null ? null : session.receive();
         long receivedMs = Math.max(known.lastReceivedMs, receive == null ? 0 : receive.lastContentWallMs());
         return new PartnerStatus(known.key.toString(), known.isServer, status, known.acknowledged, receivedMs);
-    }
-
-    /** The row of a subscription that no partner has been told of. */
-    static Value.Struct waiting(SubscriptionQuery query) {
-        return subscription(query, new TreeMap<>());
-    }
-
-    private static Value.Struct subscription(SubscriptionQuery query, SortedMap<PeerKey, Session> connected) {
-        Value.Struct.Builder links = Value.Struct.builder();
-        boolean isComplete = !connected.isEmpty();
-        for (PeerKey peer : connected.keySet()) {
-            ReceiveSide receive = connected.get(peer).receive();
-            long commit = receive == null ? -1 : receive.completeUpTo(query);
-            isComplete &= commit >= 0;
-            links.put(
-                    peer.toString(),
-                    Value.Struct.builder()
-                            .put("state", Value.of(commit >= 0 ? "complete" : "syncing"))
-                            .put("commit", Value.of(Math.max(commit, 0)))
-                            .build());
-        }
-        String state = connected.isEmpty() ? "waiting" : isComplete ? "complete" : "syncing";
-        return Value.Struct.builder()
-                .put("_id", Value.of(query.name()))
-                .put("query", Value.of(query.canonicalText()))
-                .put("args", query.arguments())
-                .put("state", Value.of(state))
-                .put("links", links.build())
-                .build();
     }
 }

@@ -44,7 +44,9 @@ public final class Refusals {
 
     /** So many more. */
     public void add(Reason reason, long changes) {
-        counts.merge(reason, changes, Long::sum);
+        if (changes > 0) {
+            counts.merge(reason, changes, Long::sum);
+        }
     }
 
     /** All of these too. */
@@ -59,6 +61,10 @@ public final class Refusals {
         if (gaps.size() < COLLECTIONS_MAX || gaps.containsKey(collection)) {
             gaps.merge(collection, changes, Long::sum);
         }
+    }
+
+    public boolean isEmpty() {
+        return counts.isEmpty();
     }
 
     public long count(Reason reason) {

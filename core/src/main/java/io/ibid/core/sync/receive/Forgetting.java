@@ -24,6 +24,9 @@ final class Forgetting {
 
     /** @param commit our own, at which they were evicted, or a lesser one */
     void add(List<DocumentKey> documents, long commit) {
+        if (documents.isEmpty()) {
+            return;
+        }
         waiting.addAll(documents);
         told = told.isEmpty() ? new TreeMap<>() : told;
         // Not yet told, so no CUT can have seen it.

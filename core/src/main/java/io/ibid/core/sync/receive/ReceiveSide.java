@@ -66,8 +66,7 @@ public final class ReceiveSide {
         this.early = new EarlyView(host, partner, lanes, queries, tokens, application);
         this.reconciliation = new ReceiveReconciliation(host, session, queries, key);
         this.held = new HeldReply(host, session, lanes, queries, key);
-        this.comparison = new DailyComparison(
-                host, session, tokens, reconciliation, this::complete, () -> !lanes.isOpen() || application.isBusy());
+        this.comparison = new DailyComparison(host, tokens, reconciliation);
     }
 
     private ReceiveLane lane(CreditWindow credit) {
@@ -239,6 +238,13 @@ public final class ReceiveSide {
         held.on(question);
     }
 
+    /** Every few seconds: begins what is due. */
+    public void look() {
+        if (comparison.isDue() && lanes.isOpen() && !application.isBusy()) {
+            comparison.compare(complete());
+        }
+    }
+
     /** Something was put away: a CUT that waited for it can be applied, and there is room for more. */
     private void settled() {
         if (!closed) {
@@ -300,7 +306,6 @@ public final class ReceiveSide {
         tokens.close();
         held.close();
         reconciliation.close();
-        comparison.close();
         granting.close();
         lanes.leave(application.isApplying()).forEach(this::leave);
         offered.unanswered().forEach(this::leave);

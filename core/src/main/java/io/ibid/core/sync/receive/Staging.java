@@ -23,7 +23,7 @@ final class Staging {
     private final CreditWindow credit;
     private final Runnable onProgress;
     private final Consumer<Throwable> onFailure;
-    private final List<Segment> sealed = new ArrayList<>();
+    private List<Segment> sealed = new ArrayList<>();
     /** What the next entry goes to; null while there is nothing in it. */
     private @Nullable Segment open;
     /** What waits for the write before it. */
@@ -141,7 +141,7 @@ final class Staging {
         if (spilling != null) {
             spill(spilling);
         }
-        sealed.clear();
+        sealed = new ArrayList<>();
         sealedBytes = 0;
         return taken;
     }

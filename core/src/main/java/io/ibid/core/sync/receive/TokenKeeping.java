@@ -61,8 +61,10 @@ final class TokenKeeping {
         receiver = published.storeId();
         ResumeToken stored = stored(published);
         ResumeToken known = host.downloads().tokens().of(supplier.storeId());
-        storedQueries = stored == null ? Collections.emptySortedSet() : stored.complete();
         current = known == null ? stored : known;
+        if (stored != null) {
+            storedQueries = known == null ? stored.complete() : shared(known.complete(), stored.complete());
+        }
         tags = current == null ? Message.NO_TAGS : current.tags();
         return current;
     }
@@ -103,7 +105,12 @@ final class TokenKeeping {
 
     /** From now on these queries are wanted, and no others. */
     void wanted(SortedSet<QueryKey> wanted) {
-        current = current == null ? null : current.restrictedTo(wanted, nowMs());
+        current = current == null ? null : shared(current, current.restrictedTo(wanted, nowMs()));
+    }
+
+    /** An idle session keeps no copy of what the database has anyway. */
+    private static <T> T shared(T known, T made) {
+        return made.equals(known) ? known : made;
     }
 
     /** Documents were evicted here: what was parked promises some that are gone. */

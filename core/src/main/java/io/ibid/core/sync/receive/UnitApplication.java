@@ -47,7 +47,8 @@ final class UnitApplication {
     private Message.@Nullable Cut cut;
     private long lastContentWallMs;
     private long causalGaps;
-    private final Refusals refusals = new Refusals();
+    /** Null while nothing was refused. */
+    private @Nullable Refusals refusals;
 
     /** @param onAnswer a unit was applied */
     UnitApplication(
@@ -151,16 +152,18 @@ final class UnitApplication {
 
     /** Counts what was not taken, and for the first of its kind in this session says so where people look. */
     private void count(Decided decided, Refusals found) {
-        if (decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo) {
+        if (!found.isEmpty() && (decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo)) {
+            Refusals all = refusals();
             found.examples().forEach((reason, key) -> {
-                if (refusals.count(reason) == 0) {
+                if (all.count(reason) == 0) {
                     String what = "a change of document " + key.id() + " in " + key.collection()
                             + " is not taken, and others like it: " + reason.text();
                     log.warn("{}: {}", partner.peerKey(), what);
                     host.blamed(partner, what);
                 }
             });
-            refusals.add(found);
+            all.add(found);
+            refusals = all;
         }
     }
 
@@ -299,7 +302,7 @@ final class UnitApplication {
 
     /** What was not taken in this session. */
     Refusals refusals() {
-        return refusals;
+        return refusals == null ? new Refusals() : refusals;
     }
 
     /** Milliseconds since 1970 when the last unit with content was applied; 0 for never. */

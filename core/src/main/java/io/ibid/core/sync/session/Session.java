@@ -278,6 +278,9 @@ public final class Session implements Link.Handler, Conversation {
                     send(new Message.Ping(false, now()));
                 }
                 watch = host.env().timers().after(fine.againMs(), () -> event(this::watch));
+                if (directions != null) {
+                    directions.receive().look();
+                }
             }
         }
     }

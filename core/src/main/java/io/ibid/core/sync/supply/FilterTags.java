@@ -36,8 +36,8 @@ final class FilterTags {
 
     /** What the partner brings back from the session before. */
     void resume(SortedMap<String, Long> tags) {
-        told = new TreeMap<>(tags);
-        inForce = new TreeMap<>(tags);
+        told = tags.isEmpty() ? Message.NO_TAGS : new TreeMap<>(tags);
+        inForce = told;
     }
 
     /** Looks at the filter again: the collections of which something is sent now, and nothing was. */

@@ -32,7 +32,7 @@ public final class SupplySide {
     private final Partner partner;
     private final PartnerQueries queries;
     /** Queries that have no lane yet. */
-    private List<WantedQuery> announced = new ArrayList<>();
+    private List<WantedQuery> announced = new ArrayList<>(1);
 
     private final SupplyLanes lanes;
     private final SupplyPump pump;

@@ -90,7 +90,11 @@ public final class FrameWriter {
     /** The frame with everything added since the last one. */
     public byte[] take() {
         byte[] frame = out.toByteArray();
-        out.clear();
+        if (isForgotten()) {
+            out = new ByteWriter(0); // a session at rest keeps no buffer for its PINGs
+        } else {
+            out.clear();
+        }
         return frame;
     }
 
