@@ -112,7 +112,7 @@ public final class Bench {
                 progress.println("measuring " + row.name() + " ...");
                 Path own = Files.createDirectory(folder.resolve(row.name().replace('/', '-')));
                 try {
-                    List<Measurement> measured = row.run(new Settings(options.rounds(), options.large(), own));
+                    List<Measurement> measured = row.run(new Settings(options.rounds(), true, options.large(), own));
                     measurements.addAll(measured);
                     measured.forEach(measurement -> progress.println("  " + Report.line(measurement)));
                     if (options.json()) {

@@ -48,9 +48,9 @@ public final class Rounds {
      * @param slices how often each side has its turn within a round, a short one each time: a disk or a machine that is slow for a
      *     second must not hit one side only. The round's value is the mean: of rates the harmonic one, since the slices are equal work
      */
-    public static Rounds take(int rounds, int slices, Better better, List<Side> sides)
+    public static Rounds take(Settings settings, int slices, Better better, List<Side> sides)
             throws IOException, InterruptedException {
-        return take(rounds, slices, better, sides, WARM_UP_NS);
+        return take(settings.rounds(), slices, better, sides, settings.warms() ? WARM_UP_NS : 0);
     }
 
     static Rounds take(int rounds, int slices, Better better, List<Side> sides, long warmUpNs)

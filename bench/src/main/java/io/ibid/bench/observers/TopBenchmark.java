@@ -49,7 +49,7 @@ record TopBenchmark(String name, Line line) implements Benchmark {
                 Side few = new Side(FEW)) {
             int commits = settings.size(COMMITS, 5 * COMMITS);
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     SLICES,
                     Better.LOWER,
                     List.of(slice -> many.median(slice, commits), slice -> few.median(slice, commits)));

@@ -30,7 +30,7 @@ record UpdatesBenchmark(String name) implements Benchmark {
             register(observed);
             int updates = settings.size(UPDATES, 5 * UPDATES);
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     SLICES,
                     Better.HIGHER,
                     List.of(slice -> rate(observed, slice, updates), slice -> rate(alone, slice, updates)));

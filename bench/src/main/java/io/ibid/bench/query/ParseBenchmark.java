@@ -52,7 +52,7 @@ record ParseBenchmark(String name) implements Benchmark {
         try (SqliteSide sqlite = new SqliteSide(settings.folder().resolve("sqlite"))) {
             sqlite.index();
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     SLICES,
                     Better.LOWER,
                     List.of(slice -> parsed(), slice -> sqlite(sqlite), slice -> prepared()));

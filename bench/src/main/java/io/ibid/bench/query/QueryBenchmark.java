@@ -35,7 +35,7 @@ record QueryBenchmark(String name, int documents, int slices, Function<List<Stri
             TreeMap<Integer, Long> checksums = new TreeMap<>();
             TreeMap<Integer, Long> unchecked = new TreeMap<>();
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     slices,
                     Better.HIGHER,
                     List.of(

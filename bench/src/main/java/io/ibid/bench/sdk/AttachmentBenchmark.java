@@ -34,13 +34,12 @@ record AttachmentBenchmark(String name, long bytes) implements Benchmark {
         Path memory = memory();
         if (memory != null) {
             try {
-                measurements.add(compare(settings.rounds(), memory, "bare-loopback", RATIO_GOAL));
+                measurements.add(compare(settings, memory, "bare-loopback", RATIO_GOAL));
             } finally {
                 Folders.delete(memory);
             }
         }
-        measurements.add(
-                compare(settings.rounds(), settings.folder(), "bare, ours synced", memory == null ? RATIO_GOAL : null));
+        measurements.add(compare(settings, settings.folder(), "bare, ours synced", memory == null ? RATIO_GOAL : null));
         return measurements;
     }
 
@@ -52,10 +51,10 @@ record AttachmentBenchmark(String name, long bytes) implements Benchmark {
         return hasRoom ? Files.createTempDirectory(MEMORY, "ibid-bench-") : null;
     }
 
-    private Measurement compare(int rounds, Path folder, String reference, @Nullable Double goal)
+    private Measurement compare(Settings settings, Path folder, String reference, @Nullable Double goal)
             throws IOException, InterruptedException {
         try (AttachmentProcess process = new AttachmentProcess(folder, bytes)) {
-            return Rounds.take(rounds, 1, Better.HIGHER, List.of(slice -> process.fetch(), slice -> process.bare()))
+            return Rounds.take(settings, 1, Better.HIGHER, List.of(slice -> process.fetch(), slice -> process.bare()))
                     .compare(name, reference, 1, "MB/s", Better.HIGHER, goal);
         }
     }

@@ -66,7 +66,7 @@ record ExecuteBenchmark(String name) implements Benchmark {
                 }
             });
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     1,
                     Better.LOWER,
                     List.of(slice -> cpuMicros(staged, inserted), slice -> cpuMicros(direct, inserted)));

@@ -24,7 +24,7 @@ record FirstQueryBenchmark(String name) implements Benchmark {
         Path folder = settings.folder().resolve("small");
         millis(folder, FirstQuery.Stage.ANSWERED); // makes the database
         Rounds rounds = Rounds.take(
-                settings.rounds(),
+                settings,
                 1,
                 Better.LOWER,
                 List.of(

@@ -48,8 +48,7 @@ record OpenBenchmark(String name) implements Benchmark {
         }
         Path raw = settings.folder().resolve("raw");
         copy(ours.resolve("ditto_store"), raw);
-        Rounds rounds = Rounds.take(
-                settings.rounds(), 3, Better.LOWER, List.of(slice -> openOurs(ours), slice -> openRaw(raw)));
+        Rounds rounds = Rounds.take(settings, 3, Better.LOWER, List.of(slice -> openOurs(ours), slice -> openRaw(raw)));
         return List.of(rounds.compare(name, "rocksdb", 1, "ms", Better.LOWER, RATIO_GOAL));
     }
 

@@ -30,8 +30,8 @@ record OpenBenchmark(String name, Profile profile) implements Benchmark {
             }
         }
         String id = Documents.loadedIds(1).getFirst();
-        Rounds rounds = Rounds.take(
-                settings.rounds(), 2, Better.LOWER, List.of(slice -> millis(ours, id), slice -> millis(rocks, id)));
+        Rounds rounds =
+                Rounds.take(settings, 2, Better.LOWER, List.of(slice -> millis(ours, id), slice -> millis(rocks, id)));
         return List.of(rounds.compare(name, "rocksdb", 1, "ms", Better.LOWER, GOAL));
     }
 

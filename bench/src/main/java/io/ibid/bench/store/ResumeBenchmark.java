@@ -56,7 +56,7 @@ record ResumeBenchmark(String name, Profile profile) implements Benchmark {
                 write(busy, ResumeBenchmark::update);
             }
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     5,
                     Better.LOWER,
                     List.of(

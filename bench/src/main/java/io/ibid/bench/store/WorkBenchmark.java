@@ -64,7 +64,7 @@ record WorkBenchmark(
                     return value;
                 });
             }
-            Rounds rounds = Rounds.take(settings.rounds(), SLICES, Better.HIGHER, turns);
+            Rounds rounds = Rounds.take(settings, SLICES, Better.HIGHER, turns);
             int better = rounds.best(Better.HIGHER, SQLITE_ROWID, SQLITE_TREE);
             if (job.writes()) {
                 (better == SQLITE_ROWID ? rowidFloor : treeFloor).check("SQLite");

@@ -34,7 +34,7 @@ record FirstSyncBenchmark(
         try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
                 ReceiverProcess receiver = new ReceiverProcess()) {
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     1,
                     Better.HIGHER,
                     List.of(

@@ -27,7 +27,7 @@ record HundredChangesBenchmark(String name, int documents) implements Benchmark 
                 Reconnecting peer = new Reconnecting(folder.resolve("receiver"), supplier)) {
             long[] patchBytes = new long[1];
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     1,
                     Better.LOWER,
                     List.of(

@@ -28,7 +28,7 @@ record ReconnectBenchmark(String name, int documents) implements Benchmark {
         try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
                 Reconnecting peer = new Reconnecting(folder.resolve("receiver"), supplier)) {
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     1,
                     Better.LOWER,
                     List.of(

@@ -33,7 +33,7 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
             receiver.sync(documents);
             Course course = new Course(supplier, tap);
             Rounds rounds = Rounds.take(
-                    settings.rounds(),
+                    settings,
                     1,
                     Better.LOWER,
                     List.of(slice -> course.known(), slice -> Course.valueBytes(), slice -> course.fresh()));

@@ -46,7 +46,7 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             Course course = new Course(supplier, receiver, disk, pauseMsMax);
             course.warmUp();
             Rounds rounds = Rounds.take(
-                    settings.rounds(), SLICES, Better.LOWER, List.of(slice -> course.ours(), slice -> course.disk()));
+                    settings, SLICES, Better.LOWER, List.of(slice -> course.ours(), slice -> course.disk()));
             supplier.checkDurability();
             double bound = GOAL_DISK_SYNCS * rounds.median(1) + GOAL_EXTRA_MS;
             return List.of(

@@ -9,6 +9,7 @@ import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,7 +19,9 @@ final class BareLinks implements AutoCloseable {
     private static final byte[] GREETING = new byte[100];
 
     private final List<End> ends = new ArrayList<>();
+    private final List<Link> links = new CopyOnWriteArrayList<>();
     private final CountDownLatch greeted;
+    private final CountDownLatch closed;
 
     /** What stands for one database: a loop of its own, which writes to the sockets. */
     private record End(ExecutorService loop, Transport transport) {
@@ -43,6 +46,7 @@ final class BareLinks implements AutoCloseable {
 
     /** @param count from as many ends to one more */
     BareLinks(int count) {
+        closed = new CountDownLatch(2 * count);
         greeted = new CountDownLatch(2 * count);
         for (int i = 0; i <= count; i++) {
             ends.add(End.open());
@@ -65,6 +69,7 @@ final class BareLinks implements AutoCloseable {
     }
 
     private Link.Handler begin(Link link) {
+        links.add(link);
         link.send(GREETING, true);
         return new Link.Handler() {
             @Override
@@ -76,13 +81,22 @@ final class BareLinks implements AutoCloseable {
             public void drained() {}
 
             @Override
-            public void closed(String reason) {}
+            public void closed(String reason) {
+                closed.countDown();
+            }
         };
     }
 
     /** Waits until all are there. */
     void await() throws InterruptedException {
         greeted.await();
+    }
+
+    /** Ends the links. What stands for their databases stays. */
+    void hangUp() throws InterruptedException {
+        links.forEach(link -> link.close("measured"));
+        closed.await();
+        links.clear();
     }
 
     @Override

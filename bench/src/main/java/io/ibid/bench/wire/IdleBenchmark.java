@@ -6,23 +6,26 @@ import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.peer.runtime.OpenDatabase;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links take that carry no session.
+ * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links take that carry no session. The second
+ * line is all of it, with the link and its thread.
  *
  * @param sessions partners of one peer
  */
 record IdleBenchmark(String name, int sessions) implements Benchmark {
     private static final double KIB_MAX = 4;
-    private static final long FORGOTTEN_AFTER_MS = 12_000;
+
+    /** Ten seconds of silence, four until a session looks at its link, and four until a PING tells the partner. */
+    private static final long FORGOTTEN_AFTER_MS = 19_000;
 
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
         double link = linkKib();
         List<Double> kib = new ArrayList<>();
+        List<Double> wholeKib = new ArrayList<>();
         try (Peers peers = new Peers()) {
             OpenDatabase hub = peers.open();
             List<OpenDatabase> partners = new ArrayList<>();
@@ -35,10 +38,11 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
             }
             for (int round = 0; round < Math.min(settings.rounds(), 3); round++) {
                 Thread.sleep(FORGOTTEN_AFTER_MS);
-                long connected = heapBytes();
+                Heap connected = Heap.now();
                 partners.forEach(partner -> Peers.connect(partner));
-                long alone = heapBytes();
-                kib.add(perEnd(connected - alone) - link);
+                Heap taken = connected.minus(Heap.now());
+                kib.add(perEnd(taken.withoutThreads()) - link);
+                wholeKib.add(perEnd(taken.bytes()));
                 partners.forEach(partner -> Peers.connect(partner, hub));
                 Peers.await(
                         "the sessions",
@@ -49,38 +53,23 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
         }
         return List.of(
                 Figure.of(name, "goal", kib, KIB_MAX, "KiB", Better.LOWER, KIB_MAX),
-                Figure.of(
-                        name + "-link",
-                        "its link",
-                        kib.stream().map(own -> own + link).toList(),
-                        link,
-                        "KiB",
-                        Better.LOWER,
-                        null));
+                Figure.of(name + "-link", "a-socket", wholeKib, link, "KiB", Better.LOWER, null));
     }
 
     private double linkKib() throws InterruptedException {
         double kib = 0;
         for (int round = 0; round < 3; round++) { // the first one loads what stays
-            long connected;
             try (BareLinks links = new BareLinks(sessions)) {
                 links.await();
-                connected = heapBytes();
+                Heap connected = Heap.now();
+                links.hangUp();
+                kib = perEnd(connected.minus(Heap.now()).withoutThreads());
             }
-            kib = perEnd(connected - heapBytes());
         }
         return kib;
     }
 
     private double perEnd(long bytes) {
         return bytes / 2.0 / sessions / 1024;
-    }
-
-    private static long heapBytes() throws InterruptedException {
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-            Thread.sleep(100);
-        }
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

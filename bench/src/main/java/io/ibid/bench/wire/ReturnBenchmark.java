@@ -31,10 +31,11 @@ record ReturnBenchmark(String name, int documents) implements Benchmark {
             Peers.fill(author, 0, documents);
             Peers.await("the documents", () -> Peers.count(reader) == documents);
             Peers.awaitQuiet(List.of(author, reader)); // until each knows where it stands with the other
-            for (int round = 1; round <= WARM_UP_ROUNDS + settings.rounds(); round++) {
+            int warmUp = settings.warms() ? WARM_UP_ROUNDS : 0;
+            for (int round = 1; round <= warmUp + settings.rounds(); round++) {
                 double ofFew = micros(author, reader, documents / 100, -2 * round);
                 double ofMany = micros(author, reader, documents / 10, -2 * round - 1);
-                if (round > WARM_UP_ROUNDS) {
+                if (round > warmUp) {
                     few.add(ofFew);
                     many.add(ofMany);
                 }

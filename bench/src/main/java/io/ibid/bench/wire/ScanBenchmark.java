@@ -27,7 +27,8 @@ record ScanBenchmark(String name, int documents) implements Benchmark {
             OpenDatabase author = peers.open();
             OpenDatabase reader = peers.wanting("SELECT * FROM c WHERE number < 0", author);
             Peers.fill(author, 0, documents);
-            for (int round = 1; round <= WARM_UP_ROUNDS + settings.rounds(); round++) {
+            int warmUp = settings.warms() ? WARM_UP_ROUNDS : 0;
+            for (int round = 1; round <= warmUp + settings.rounds(); round++) {
                 Peers.awaitQuiet(List.of(author, reader)); // until each knows where it stands with the other
                 Peers.connect(reader);
                 Peers.execute(author, "UPDATE c SET late = " + round, Value.Struct.EMPTY);
@@ -35,7 +36,7 @@ record ScanBenchmark(String name, int documents) implements Benchmark {
                 int wanted = round;
                 Peers.connect(reader, author);
                 long nanos = Peers.await("the last change", () -> Peers.count(reader) == wanted);
-                if (round > WARM_UP_ROUNDS) {
+                if (round > warmUp) {
                     micros.add(nanos / 1e3 / documents);
                 }
             }

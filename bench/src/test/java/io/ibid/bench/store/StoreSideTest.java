@@ -59,7 +59,7 @@ final class StoreSideTest {
     void a_row_gives_one_line_for_each_reference() throws IOException, InterruptedException {
         WorkBenchmark row = new WorkBenchmark(
                 "store/test", Profile.SMALL, settings -> new StoreWork.Select(2, 500, 500), 0.7, null);
-        List<Measurement> lines = row.run(new Settings(1, false, folder));
+        List<Measurement> lines = row.run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("sqlite", "rocksdb");
         assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());
     }

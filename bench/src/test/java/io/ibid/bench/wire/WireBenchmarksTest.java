@@ -97,6 +97,6 @@ class WireBenchmarksTest {
     }
 
     private Settings settings() {
-        return new Settings(1, false, folder);
+        return Settings.trial(folder);
     }
 }
