@@ -95,6 +95,8 @@ final class Member implements AutoCloseable {
                 command.add(flag);
             }
         }
+        // They share the processors and work for seconds: second compilers would take more than they give.
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
         command.add("io.ibid.cli.Main");
         command.addAll(arguments);
