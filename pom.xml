@@ -163,7 +163,7 @@
           <reuseForks>true</reuseForks>
           <!-- The longest classes are those of processes and worlds; they come first, so that no JVM has to wait for the other one at the end. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
           <excludedGroups>${ibid.tags.excluded} | alone</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>

@@ -9,6 +9,11 @@
   <artifactId>ibid-cli</artifactId>
   <name>Ibid cli</name>
 
+  <properties>
+    <!-- Much of the time of processes is waiting. -->
+    <ibid.test.jvms>3</ibid.test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId></dependency>

@@ -9,6 +9,11 @@
   <artifactId>ibid-server</artifactId>
   <name>Ibid server</name>
 
+  <properties>
+    <!-- These tests mostly wait for time limits to pass. -->
+    <ibid.test.jvms>3</ibid.test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>

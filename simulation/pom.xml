@@ -9,6 +9,11 @@
   <artifactId>ibid-simulation</artifactId>
   <name>Ibid simulation</name>
 
+  <properties>
+    <!-- Worlds never wait, and fill the time in which the tests of peers and servers do. -->
+    <ibid.test.jvms>1</ibid.test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

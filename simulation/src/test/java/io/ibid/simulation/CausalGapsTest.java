@@ -61,7 +61,8 @@ class CausalGapsTest extends SessionScene {
     @Test
     void worlds_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
-        for (long seed = 0; seed < 60; seed++) {
+        int worlds = Boolean.getBoolean("ibid.long") ? 300 : 30;
+        for (long seed = 0; seed < worlds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int peers = random.nextInt(3, 8);
             Shape shape = Shape.values()[random.nextInt(Shape.values().length)];

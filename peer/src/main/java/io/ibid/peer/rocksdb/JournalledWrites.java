@@ -38,7 +38,8 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     private final WriteOptions unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
-    private final FlushOptions inBackground = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
+    private final FlushOptions inBackground =
+            new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
     private final ManifestMark manifest;
     private final Journal journal;
     private final long begin;
@@ -154,7 +155,7 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     public void close() throws IOException {
         try (onlyFiles;
                 untilDone;
- inBackground) {
+                inBackground) {
             journal.close();
         }
     }

@@ -1,12 +1,12 @@
 package io.ibid.peer.rocksdb;
 
-import java.util.Properties;
 import java.util.Objects;
-import org.rocksdb.DBOptions;
-import org.rocksdb.ColumnFamilyOptions;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;

@@ -3,9 +3,13 @@ package io.ibid.peer.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
@@ -32,9 +36,29 @@ final class RemoveOnceTest {
                 .isGreaterThan(MOVES / 2);
     }
 
+    @Test
+    @Timeout(60)
+    void many_removals_leave_a_memory_table_that_is_far_from_full() throws IOException, InterruptedException {
+        try (RocksStorage storage = new RocksStorage(folder, Profile.SERVER)) {
+            assertThat(hasTableFile()).isFalse();
+            move(storage, 100_000, true);
+            while (!hasTableFile()) {
+                Thread.sleep(10);
+            }
+        }
+    }
+
+    private boolean hasTableFile() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.anyMatch(file -> file.toString().endsWith(".sst"));
+        }
+    }
+
     /** How many removed entries RocksDB looks at before it finds the one that is left. */
     private static long stepsOfSeek(Path directory, boolean once) throws RocksDBException {
-        move(directory, once);
+        try (RocksStorage storage = new RocksStorage(directory, Profile.SMALL)) {
+            move(storage, MOVES, once);
+        }
         try (Options options = new Options();
                 RocksDB database = RocksDB.openReadOnly(options, directory.toString());
                 RocksIterator entries = database.newIterator()) {
@@ -46,20 +70,18 @@ final class RemoveOnceTest {
         }
     }
 
-    private static void move(Path directory, boolean once) {
-        try (RocksStorage storage = new RocksStorage(directory, Profile.SMALL)) {
-            for (int move = 0; move < MOVES; ) {
-                Batch batch = new Batch();
-                for (int i = 0; i < MOVES_PER_BATCH; i++, move++) {
-                    if (move > 0 && once) {
-                        batch.removeOnce(key(move - 1));
-                    } else if (move > 0) {
-                        batch.remove(key(move - 1));
-                    }
-                    batch.put(key(move), new byte[] {1});
+    private static void move(RocksStorage storage, int moves, boolean once) {
+        for (int move = 0; move < moves; ) {
+            Batch batch = new Batch();
+            for (int i = 0; i < MOVES_PER_BATCH; i++, move++) {
+                if (move > 0 && once) {
+                    batch.removeOnce(key(move - 1));
+                } else if (move > 0) {
+                    batch.remove(key(move - 1));
                 }
-                storage.write(batch);
+                batch.put(key(move), new byte[] {1});
             }
+            storage.write(batch);
         }
     }
 

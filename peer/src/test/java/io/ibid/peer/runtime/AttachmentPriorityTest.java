@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Documents and a large content on one link. */
 @Timeout(300)
 class AttachmentPriorityTest {
-    private static final long VIDEO_BYTES = 400L << 20;
+    private static final long VIDEO_BYTES = (Boolean.getBoolean("ibid.long") ? 400L : 150L) << 20;
 
     @TempDir
     Path folder;

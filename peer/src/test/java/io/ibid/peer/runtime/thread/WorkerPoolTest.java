@@ -45,6 +45,15 @@ class WorkerPoolTest {
     }
 
     @Test
+    void a_writer_does_not_take_a_sync_that_was_not_left_for_it() throws Exception {
+        loop.runSoon(() -> syncs.run(this::note, synced -> done.countDown()));
+
+        assertThat(syncs.help()).isFalse();
+        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(threads).containsExactly("the-sync");
+    }
+
+    @Test
     void a_busy_loop_hears_of_it_in_its_turn_and_the_sync_thread_serves_it() throws Exception {
         CountDownLatch worked = new CountDownLatch(1);
         loop.execute(() -> {
