@@ -4,9 +4,13 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How long the manifest was when somebody looked last. RocksDB takes one that ends early for an older state of the store, and deletes the table
@@ -15,6 +19,7 @@ import java.nio.file.Path;
  */
 final class ManifestMark {
     private static final String FILE = "ibid_manifest";
+    private static final Pattern MARK = Pattern.compile("(MANIFEST-[0-9]+) ([0-9]{1,18})\n");
 
     private final Path directory;
 
@@ -32,25 +37,32 @@ final class ManifestMark {
             if (!Files.exists(directory.resolve("CURRENT"))) {
                 throw damaged("CURRENT", "is missing");
             }
-            String[] mark = Files.readString(file, StandardCharsets.ISO_8859_1).split(" ", 2);
+            Matcher mark = MARK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+            if (!mark.matches()) {
+                throw damaged(FILE, "is damaged; it holds no data, and the store opens without it");
+            }
             String manifest = current(directory);
-            long bytes = Long.parseLong(mark[1].strip());
+            long bytes = Long.parseLong(mark.group(2));
             // Each opening begins another one. A crash just then leaves the mark of the one before, and so may a
             // backup.
-            if (manifest.equals(mark[0]) && Files.size(directory.resolve(manifest)) < bytes) {
-                throw damaged(manifest, "has lost its end: it had " + bytes + " bytes");
+            if (manifest.equals(mark.group(1)) && Files.size(directory.resolve(manifest)) < bytes) {
+                throw damaged(manifest, "has lost its end: it had " + bytes + " bytes, says " + FILE);
             }
-        } catch (IOException | RuntimeException cause) {
-            throw cause instanceof IbidException refusal
-                    ? refusal
-                    : new IbidException(
-                            ErrorCode.STORE_BACKEND, "cannot read the store " + directory + ": " + cause, cause);
+        } catch (IOException cause) {
+            throw Failures.of(directory, "read", cause);
         }
     }
 
     void renew() throws IOException {
         String manifest = current(directory);
-        String mark = manifest + " " + Files.size(directory.resolve(manifest)) + "\n";
+        long bytes;
+        try (AsynchronousFileChannel file =
+                AsynchronousFileChannel.open(directory.resolve(manifest), StandardOpenOption.WRITE)) {
+            bytes = file.size();
+            // A compaction may just be appending. What a power cut takes back of that must not look like damage.
+            file.force(false);
+        }
+        String mark = manifest + " " + bytes + "\n";
         DurableFile.write(directory.resolve(FILE), mark.getBytes(StandardCharsets.ISO_8859_1), false);
     }
 

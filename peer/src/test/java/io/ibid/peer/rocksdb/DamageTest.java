@@ -153,6 +153,12 @@ final class DamageTest {
     }
 
     @Test
+    void a_damaged_note_of_the_length_of_the_manifest_is_refused_by_name() throws IOException {
+        writeFlushed();
+        assertRefused(original.resolve("ibid_manifest"), new byte[20]);
+    }
+
+    @Test
     void a_store_without_the_pointer_to_its_manifest_is_refused() throws IOException {
         writeFlushed();
         copy();
