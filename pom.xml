@@ -178,25 +178,6 @@
           </properties>
         </configuration>
       </plugin>
-      <!-- Runs once, in the root module, over the sources of all modules: `mvn spotless:apply` formats everything. -->
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <configuration>
-          <java>
-            <includes><include>*/src/**/*.java</include><include>examples/**/*.java</include></includes>
-            <palantirJavaFormat><version>${palantir}</version></palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -204,8 +185,8 @@
     <profile>
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
-      <!-- It brings Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>examples</module></modules>
+      <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
+      <modules><module>.mvn/format</module><module>examples</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -250,7 +231,6 @@
       <activation><property><name>fast</name></property></activation>
       <properties>
         <ibid.target>target/fast</ibid.target>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <profile>

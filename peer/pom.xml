@@ -9,6 +9,11 @@
   <artifactId>ibid-peer</artifactId>
   <name>Ibid peer</name>
 
+  <properties>
+    <!-- Many of these tests wait for time limits to pass. -->
+    <ibid.test.jvms>3</ibid.test.jvms>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>

@@ -64,7 +64,8 @@ public final class Launched {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (flag.startsWith("--")) { // what newer JDKs want to hear before they load native code
+            // What newer JDKs want to hear before they load native code, and large pages where there are any.
+            if (flag.startsWith("--") || flag.matches(".*(IgnoreUnrecognizedVMOptions|HugePages)")) {
                 command.add(flag);
             }
         }

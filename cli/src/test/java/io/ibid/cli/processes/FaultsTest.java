@@ -26,6 +26,9 @@ class FaultsTest {
     /** Longer than a link may be silent. */
     private static final long FROZEN_MS = 14_000;
 
+    /** Between two writes. Troubles take seconds, in which writers at full speed leave other tests no processor. */
+    private static final long PAUSE_MS_MAX = Boolean.getBoolean("ibid.long") ? 6 : 80;
+
     private final SplittableRandom random = new SplittableRandom(SEED);
 
     @TempDir
@@ -112,7 +115,7 @@ class FaultsTest {
             for (Role role : Role.values()) {
                 chain.endpoint(role)
                         .require("INSERT INTO " + THINGS + " INITIAL DOCUMENTS ({'_id': '" + Writer.COUNTER + "'})");
-                Writer writer = new Writer(role.name(), chain.endpoint(role), THINGS, random.nextLong());
+                Writer writer = new Writer(role.name(), chain.endpoint(role), THINGS, random.nextLong(), PAUSE_MS_MAX);
                 writers.add(writer);
                 threads.add(Thread.ofPlatform().start(writer));
             }

@@ -25,6 +25,7 @@ final class Writer implements Runnable {
     private final Endpoint endpoint;
     private final String collection;
     private final SplittableRandom random;
+    private final long pauseMsMax;
     private final TreeMap<String, Batch> batches = new TreeMap<>();
     private final List<Batch> updatable = new ArrayList<>();
     private final AtomicInteger acknowledged = new AtomicInteger();
@@ -52,6 +53,12 @@ final class Writer implements Runnable {
 
     /** @param name of no other writer */
     Writer(String name, Endpoint endpoint, String collection, long seed) {
+        this(name, endpoint, collection, seed, PAUSE_MS_MAX);
+    }
+
+    /** One that takes more time between two transactions. */
+    Writer(String name, Endpoint endpoint, String collection, long seed, long pauseMsMax) {
+        this.pauseMsMax = pauseMsMax;
         this.name = name;
         this.endpoint = endpoint;
         this.collection = collection;
@@ -70,7 +77,7 @@ final class Writer implements Runnable {
                 } else {
                     increment();
                 }
-                Thread.sleep(random.nextLong(PAUSE_MS_MAX));
+                Thread.sleep(random.nextLong(pauseMsMax));
             }
         } catch (IOException processIsGone) {
             end = processIsGone.toString();
