@@ -68,7 +68,22 @@ public final class Arrivals {
 
     /** The table of exactly the dots that have a cell in the slots; those that are new here arrive with the given commit. */
     Arrivals settled(Slots slots, long commit) {
-        Dot[] live = distinctDots(slots);
+        return settled(distinctDots(slots), commit);
+    }
+
+    /** The table of exactly these dots, which may repeat; those that are new here are {@link #PENDING}. */
+    public Arrivals of(Dot[] cells) {
+        Dot[] found = new Dot[cells.length];
+        int n = 0;
+        for (Dot dot : cells) {
+            if (!isAmongFirst(found, n, dot)) {
+                found[n++] = dot;
+            }
+        }
+        return settled(sortedOnce(found, n), PENDING);
+    }
+
+    private Arrivals settled(Dot[] live, long commit) {
         long[] arrived = new long[live.length];
         for (int i = 0; i < live.length; i++) {
             long known = get(live[i]);
@@ -94,6 +109,10 @@ public final class Arrivals {
                 found[n++] = dot;
             }
         }
+        return sortedOnce(found, n);
+    }
+
+    private static Dot[] sortedOnce(Dot[] found, int n) {
         Arrays.sort(found, 0, n);
         int distinct = 0;
         for (int i = 0; i < n; i++) {

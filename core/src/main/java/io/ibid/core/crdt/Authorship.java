@@ -24,12 +24,12 @@ public final class Authorship {
      *
      * @param stubHlc the stub that was left when the document was forgotten, 0 when there is none
      */
-    public static boolean needsNewEpoch(Document document, Actor actor, long stubHlc, Ablation ablation) {
+    public static boolean needsNewEpoch(VersionVector document, Actor actor, long stubHlc, Ablation ablation) {
         return !isObsolete(document, actor, stubHlc) && !ablation.has(Ablation.Switch.AMNESIA);
     }
 
     /** Whether the document has come back with everything that the stub stands for, so that the stub can go. */
-    public static boolean isObsolete(Document document, Actor actor, long stubHlc) {
-        return Long.compareUnsigned(document.vv().get(actor), stubHlc) >= 0;
+    public static boolean isObsolete(VersionVector document, Actor actor, long stubHlc) {
+        return Long.compareUnsigned(document.get(actor), stubHlc) >= 0;
     }
 }

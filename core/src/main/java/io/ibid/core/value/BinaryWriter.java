@@ -58,6 +58,16 @@ public final class BinaryWriter {
         return this;
     }
 
+    /** The next field, name and value, is that of another map. Its bytes are copied, and the order of its name is not checked. */
+    public BinaryWriter field(View map, int index) {
+        if (depth == 0 || keyWritten) {
+            throw new AssertionError("A field where a value is expected");
+        }
+        map.appendField(index, out);
+        afterValue();
+        return this;
+    }
+
     public BinaryWriter endMap() {
         if (depth == 0 || keyWritten) {
             throw new AssertionError("The end of a map where a value is expected");

@@ -17,6 +17,9 @@ public record Path(List<String> keys) implements Comparable<Path> {
     }
 
     public Path child(String key) {
+        if (keys.isEmpty()) {
+            return new Path(List.of(key));
+        }
         List<String> extended = new ArrayList<>(keys.size() + 1);
         extended.addAll(keys);
         extended.add(key);

@@ -126,6 +126,32 @@ public final class View {
         return new View(bytes, BinaryLayout.end(nameRange(entry)), BinaryLayout.end(entry));
     }
 
+    /** The number of a field, in the order of names; negative when there is none. */
+    public int indexOf(String name) {
+        int low = 0;
+        int high = size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long range = nameRange(entry(middle, true));
+            int from = BinaryLayout.start(range);
+            int order = Utf8.compare(bytes, from, BinaryLayout.end(range) - from, name);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -1;
+    }
+
+    /** Appends a field's name and value as they lie here. */
+    void appendField(int index, ByteWriter out) {
+        long entry = entry(index, true);
+        out.bytes(bytes, BinaryLayout.start(entry), BinaryLayout.end(entry) - BinaryLayout.start(entry));
+    }
+
     /** An element of an array. */
     public View element(int index) {
         long entry = entry(index, false);

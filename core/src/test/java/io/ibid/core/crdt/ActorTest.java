@@ -48,13 +48,13 @@ class ActorTest {
         document.edit(new Dot(10, actor), Ablation.NONE).insert(false);
         long stub = Authorship.stub(document, actor);
         assertThat(stub).isEqualTo(10);
-        assertThat(Authorship.needsNewEpoch(new Document(), actor, stub, Ablation.NONE))
+        assertThat(Authorship.needsNewEpoch(new Document().vv(), actor, stub, Ablation.NONE))
                 .isTrue();
-        assertThat(Authorship.needsNewEpoch(new Document(), actor, 0, Ablation.NONE))
+        assertThat(Authorship.needsNewEpoch(new Document().vv(), actor, 0, Ablation.NONE))
                 .isFalse();
-        assertThat(Authorship.needsNewEpoch(document, actor, stub, Ablation.NONE))
+        assertThat(Authorship.needsNewEpoch(document.vv(), actor, stub, Ablation.NONE))
                 .isFalse();
-        assertThat(Authorship.isObsolete(document, actor, stub)).isTrue();
+        assertThat(Authorship.isObsolete(document.vv(), actor, stub)).isTrue();
         assertThat(Authorship.stub(document, new Actor(0, 2))).isZero();
     }
 }

@@ -66,7 +66,7 @@ final class Replica {
     // ---- local events
 
     private Dot nextDot() {
-        if (Authorship.needsNewEpoch(document, actor, stub, history.ablation)) {
+        if (Authorship.needsNewEpoch(document.vv(), actor, stub, history.ablation)) {
             actor = Actor.derive(new byte[] {(byte) number}, new byte[16], ++epoch);
             stub = 0;
         }

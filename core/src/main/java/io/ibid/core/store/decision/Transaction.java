@@ -10,6 +10,8 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.Node;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexShape;
@@ -26,6 +28,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.TypedFields;
@@ -35,7 +38,6 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,7 +160,7 @@ public final class Transaction implements Target {
         Edit edit = edit(pending, target);
         edit.insert(hideHusks());
         if (target.hasOnlyExist() && fields.arePlain(document)) {
-            written(pending, target, writer.inserted(target, document, typing.objects()), "Insert");
+            written(pending, target.vv(), writer.inserted(target, document, typing.objects()), "Insert");
             return id;
         }
         fields.insert(edit, document);
@@ -201,6 +203,12 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
         }
+        Overwrite overwrite = Overwrite.of(record, modifications, typing);
+        if (overwrite != null && !image.ablation().has(Ablation.Switch.EXISTUPD)) {
+            Dot event = event(pending, overwrite.vv());
+            written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
+            return true;
+        }
         TypedFields fields = new TypedFields(typing);
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
@@ -225,7 +233,7 @@ public final class Transaction implements Target {
         }
         Document target = pending.document(image);
         edit(pending, target).delete(hideHusks(), hint(record));
-        wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target);
+        wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target.vv());
         return true;
     }
 
@@ -311,20 +319,25 @@ public final class Transaction implements Target {
     }
 
     private Edit edit(Pending pending, Document document) {
+        return document.edit(event(pending, document.vv()), pending.before(), image.ablation());
+    }
+
+    /** The dot under which this transaction writes the document. */
+    private Dot event(Pending pending, VersionVector vv) {
         note(pending);
         Dot dot = pending.dot();
         if (dot == null) {
-            if (Authorship.needsNewEpoch(document, actor, pending.stub(), image.ablation())) {
+            if (Authorship.needsNewEpoch(vv, actor, pending.stub(), image.ablation())) {
                 nextEpoch();
             }
-            long time = HybridClock.timeFor(document.vv(), tick());
+            long time = HybridClock.timeFor(vv, tick());
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
             dot = new Dot(time, actor);
             pending.begin(dot);
         }
-        return document.edit(dot, pending.before(), image.ablation());
+        return dot;
     }
 
     private long tick() {
@@ -341,36 +354,17 @@ public final class Transaction implements Target {
 
     /** Encodes what a statement has left, for its readers and for apply, and holds it to the limits. */
     private void written(Pending pending, Document document, String verb) {
-        written(pending, document, writer.encode(document, Arrivals.PENDING, hlc), verb);
+        written(pending, document.vv(), writer.encode(document, Arrivals.PENDING, hlc), verb);
     }
 
-    private void written(Pending pending, Document document, Encoded encoded, String verb) {
-        wrote(pending, encoded, document);
-        long bytes = encoded.valueBytes();
-        if (bytes <= settings.softBytesMax()) {
-            return;
-        }
-        String id = Json.write(pending.key.id().value());
-        if (settings.refuses(bytes)) {
-            throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION,
-                    "Query failed: DQL Internal execution error: " + verb + " failed: <store> Document `_id = " + id
-                            + "` size is " + bytes + " bytes and exceeds limit of " + settings.hardBytesMax()
-                            + " bytes");
-        }
-        warnings.add(new Warning(
-                pending.key.id().value(),
-                "Document `_id = " + id + "` size is " + kilobytes(bytes) + " KB exceeds recommended limit of "
-                        + kilobytes(settings.softBytesMax()) + " KB bytes and might have reduced performance"));
+    private void written(Pending pending, VersionVector vv, Encoded encoded, String verb) {
+        wrote(pending, encoded, vv);
+        DocumentSize.check(pending.key.id(), encoded.valueBytes(), settings, verb, warnings);
     }
 
-    private void wrote(Pending pending, Encoded encoded, Document document) {
-        pending.wrote(encoded, document.vv());
+    private void wrote(Pending pending, Encoded encoded, VersionVector vv) {
+        pending.wrote(encoded, vv);
         pendings.written(encoded.body().length);
-    }
-
-    private static String kilobytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f", bytes / 1000.0);
     }
 
     // ---- the end

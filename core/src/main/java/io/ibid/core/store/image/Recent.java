@@ -44,7 +44,9 @@ public final class Recent {
         }
         List<Batch.Put> next = new ArrayList<>(RECORDS_MAX);
         List<byte[]> written = new ArrayList<>();
-        for (Batch.Operation operation : batch.operations().reversed()) {
+        List<Batch.Operation> operations = batch.operations();
+        for (int i = operations.size() - 1; i >= 0; i--) {
+            Batch.Operation operation = operations.get(i);
             if (operation.key()[0] == Keys.DOCUMENTS && !contains(written, operation.key())) {
                 written.add(operation.key());
                 if (operation instanceof Batch.Put put) {

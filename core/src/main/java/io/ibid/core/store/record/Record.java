@@ -222,7 +222,7 @@ public final class Record {
 
     /** All events that it includes; read without decoding the rest. */
     public VersionVector vv() {
-        return Corruption.read(storedKey, () -> tail(reader()).vv());
+        return Corruption.read(storedKey, () -> tail().vv());
     }
 
     /** Of a tombstone, what the last values were; else null. */
@@ -247,6 +247,10 @@ public final class Record {
             }
             return tail(in).document(view(), null);
         });
+    }
+
+    TailReader tail() {
+        return tail(reader());
     }
 
     private ByteReader reader() {

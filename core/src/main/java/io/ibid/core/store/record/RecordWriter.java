@@ -3,6 +3,7 @@ package io.ibid.core.store.record;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
@@ -79,6 +80,16 @@ public final class RecordWriter {
         tail.plain(document, Arrivals.PENDING);
         int flags = RecordFlags.EXISTS | (own > 0 ? RecordFlags.FIELDS : 0) | (isTyped ? RecordFlags.TYPED : 0);
         return new Encoded(flags, body.toByteArray(), valueBytes, 0, tail.greatestActor(), 0, false);
+    }
+
+    /** Encodes a document as it becomes when this event overwrites some of its fields. */
+    public Encoded overwritten(Overwrite overwrite, Dot event) {
+        body.clear();
+        overwrite.writeValue(value);
+        int valueBytes = body.size();
+        overwrite.writeTail(tail, event);
+        return new Encoded(
+                overwrite.flags(), body.toByteArray(), valueBytes, 0, tail.greatestActor(), 0, overwrite.hasTokens());
     }
 
     /** Writes a field as it is given; true when it is a map. */

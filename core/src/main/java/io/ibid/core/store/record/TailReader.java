@@ -50,6 +50,15 @@ final class TailReader {
         return vv;
     }
 
+    /** Whether only {@link #events} follow, and the {@link #nextEvent} of EXIST and of each leaf. */
+    boolean isPlain() {
+        return flags == TailWriter.EXIST;
+    }
+
+    void expectEnd() {
+        in.expectEnd();
+    }
+
     private VersionVector vector() {
         int size = in.count(2);
         long greatest = in.fixed64();
@@ -100,7 +109,7 @@ final class TailReader {
         return VersionVector.ofSorted(actors, hlcs);
     }
 
-    private Arrivals events() {
+    Arrivals events() {
         int size = in.count(3);
         eventDots = new Dot[size];
         eventCommits = new long[size];
@@ -171,10 +180,10 @@ final class TailReader {
         slots.append(key, Slot.of(dot, cell));
     }
 
-    private Dot nextEvent() {
+    Dot nextEvent() {
         Dot dot = nextEventOrException();
         if (dot == null) {
-            throw new MalformedException("A document's existence without an event");
+            throw new MalformedException("A cell without an event");
         }
         return dot;
     }

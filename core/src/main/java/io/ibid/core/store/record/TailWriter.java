@@ -46,6 +46,18 @@ final class TailWriter {
         }
     }
 
+    /** Likewise, of a pending one from which nothing was ever removed, given the dots of these slots. */
+    void plain(VersionVector vv, Arrivals arrivals, Dot[] dots) {
+        out.u8(EXIST);
+        vector(vv);
+        events(vv, arrivals, Arrivals.PENDING);
+        if (events.size() > 1) {
+            for (Dot dot : dots) {
+                out.varint(event(dot) + 1L);
+            }
+        }
+    }
+
     void any(Document document, Leaves leaves, long commit) {
         Slots slots = document.slots();
         boolean exist = slots.size() > 0 && slots.key(0).type() == null && isSingle(slots.slot(0));
@@ -111,7 +123,11 @@ final class TailWriter {
                 });
             }
         }
-        events = document.arrivals();
+        events(vv, document.arrivals(), commit);
+    }
+
+    private void events(VersionVector vv, Arrivals arrivals, long commit) {
+        events = arrivals;
         lastDot = Dot.ZERO;
         out.varint(events.size());
         for (int i = 0; i < events.size(); i++) {

@@ -1,0 +1,128 @@
+package io.ibid.core.store.record;
+
+import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.BinaryWriter;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The most common UPDATE: new scalars for registers at the top of a plain document. Its shape stays, so all other fields are copied as
+ * bytes and never become cells. The record is the same, byte for byte, as if the kernel had made it. Confined to one use.
+ */
+public final class Overwrite {
+    private final Record record;
+    private final View fields;
+    /** By the number of the field; null where it stays. */
+    private final @Nullable Value[] values;
+
+    private final TailReader tail;
+    private final Arrivals arrivals;
+    /** The event of EXIST, and then of each leaf; null where it is overwritten. */
+    private final List<@Nullable Dot> dots;
+
+    private boolean hasTokens;
+
+    private Overwrite(Record record, @Nullable Value[] values, TailReader tail) {
+        this.record = record;
+        this.fields = record.view();
+        this.values = values;
+        this.tail = tail;
+        this.arrivals = tail.events();
+        this.dots = new ArrayList<>(2 * values.length);
+        dots.add(tail.nextEvent());
+        for (int i = 0; i < values.length; i++) {
+            readEvents(fields.child(i), values[i] != null);
+        }
+        tail.expectEnd();
+    }
+
+    /** Null when the modifications or the document are of another kind. */
+    public static @Nullable Overwrite of(Record record, List<Modification> modifications, Typing typing) {
+        if (modifications.isEmpty() || !typing.declared().isEmpty()) {
+            return null;
+        }
+        return record.guarded(() -> Optional.ofNullable(read(record, modifications)))
+                .orElse(null);
+    }
+
+    private static @Nullable Overwrite read(Record record, List<Modification> modifications) {
+        View fields = record.view();
+        @Nullable Value[] values = new Value[fields.size()];
+        for (Modification modification : modifications) {
+            if (!(modification instanceof Modification.Set set) || set.path().depth() != 1 || !isScalar(set.value())) {
+                return null;
+            }
+            int field = fields.indexOf(set.path().key(0));
+            if (field < 0 || fields.child(field).fieldType() != FieldType.REGISTER) {
+                return null;
+            }
+            values[field] = set.value();
+        }
+        TailReader tail = record.tail();
+        return tail.isPlain() && tail.vv().size() < Delta.ACTORS_MAX ? new Overwrite(record, values, tail) : null;
+    }
+
+    private static boolean isScalar(Value value) {
+        return value instanceof Value.Float(double number)
+                ? Double.isFinite(number)
+                : !(value instanceof Value.Struct || value instanceof Value.Array || value instanceof Value.Missing);
+    }
+
+    private void readEvents(View field, boolean isOverwritten) {
+        FieldType type = field.fieldType();
+        if (type == FieldType.MAP) {
+            for (int i = 0; i < field.size(); i++) {
+                readEvents(field.child(i), false);
+            }
+        } else {
+            Dot dot = tail.nextEvent();
+            dots.add(isOverwritten ? null : dot);
+            hasTokens |= type == FieldType.ATTACHMENT;
+        }
+    }
+
+    /** The document's, before. */
+    public VersionVector vv() {
+        return tail.vv();
+    }
+
+    int flags() {
+        return record.flags();
+    }
+
+    boolean hasTokens() {
+        return hasTokens;
+    }
+
+    void writeValue(BinaryWriter out) {
+        out.beginMap(values.length);
+        for (int i = 0; i < values.length; i++) {
+            Value value = values[i];
+            if (value == null) {
+                out.field(fields, i);
+            } else {
+                out.key(fields.name(i)).opaque(value);
+            }
+        }
+        out.endMap();
+    }
+
+    void writeTail(TailWriter out, Dot event) {
+        Dot[] now = new Dot[dots.size()];
+        for (int i = 0; i < now.length; i++) {
+            Dot kept = dots.get(i);
+            now[i] = kept == null ? event : kept;
+        }
+        out.plain(vv().with(event), arrivals.of(now), now);
+    }
+}
