@@ -45,15 +45,29 @@ class GiantTest extends SessionScene {
                         .get("last_error")
                         .toString())
                 .contains("giant", "cannot be sent");
+        assertThat(confirmed()).isZero();
+
+        server.die(false);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.set(t, "cars", "other", "x", 4));
+        lab.run(20_000);
+        assertThat(Lab.field(device, "cars", "other", "x")).isEqualTo("4");
+        assertThat(confirmed()).as("after a restart").isZero();
 
         lab.write(server, t -> Lab.set(t, "cars", "giant", "x", 3));
         lab.run(1_000);
         assertThat(Lab.field(device, "cars", "giant", "x")).isEqualTo("nothing");
+        assertThat(confirmed()).isZero();
 
         lab.write(server, t -> Lab.set(t, "cars", "giant", "photo", "small"));
         lab.run(2_000);
         assertThat(Lab.field(device, "cars", "giant", "photo")).isEqualTo("small");
         assertThat(Lab.field(device, "cars", "giant", "x")).isEqualTo("3");
         assertThat(lab.labels()).doesNotContain("ERROR");
+        assertThat(confirmed()).isPositive();
+    }
+
+    private long confirmed() {
+        return Judgement.acknowledged(Lab.process(server), device);
     }
 }

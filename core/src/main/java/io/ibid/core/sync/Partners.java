@@ -1,12 +1,14 @@
 package io.ibid.core.sync;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.KnownTokens;
 import io.ibid.core.sync.partner.Partner;
@@ -23,12 +25,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * What is known of every partner, connected or not, and the status rows made of it. The rows are made anew on the loop a moment after
  * something has changed, and are read by any thread. Loop only, except the rows.
  */
 final class Partners {
+    private static final Logger log = Logs.of(Partners.class);
+
     private static final long ROWS_AFTER_MS = 50;
     private static final long SAVE_AFTER_MS = 60_000;
 
@@ -53,6 +58,8 @@ final class Partners {
         long acknowledged;
         /** What it has acknowledged to this process, and has all of. */
         long anchored;
+
+        OversizedDocuments oversized = OversizedDocuments.NONE;
 
         long lastReceivedMs;
         /** When it was last heard of in a session; what is known of it is kept for a while from then on. */
@@ -92,6 +99,9 @@ final class Partners {
             }
             Known known = new Known(PeerKey.of(row.peerKey()), row.storeId(), row.isServer());
             known.acknowledged = row.commit();
+            if (!row.oversized().isEmpty()) {
+                known.oversized = new OversizedDocuments(row.oversized());
+            }
             known.lastReceivedMs = row.lastReceivedMs();
             known.isUnsaved = row.lastMetMs() == 0;
             known.lastMetMs = known.isUnsaved ? env.clock().wallMs() : row.lastMetMs();
@@ -105,6 +115,7 @@ final class Partners {
             // Another store: what the one before had says nothing about it.
             known.storeId = partner.storeId();
             known.acknowledged = 0;
+            known.oversized = OversizedDocuments.NONE;
         }
         boolean isNewServer = partner.isServer() && !known.isServer;
         known.isServer = partner.isServer();
@@ -118,9 +129,30 @@ final class Partners {
     /** @param isAll whether it really has all that it may have now, not only what an earlier filter let through */
     void acknowledged(Partner partner, long commit, boolean isAll) {
         Known known = of(partner);
-        known.acknowledged = Math.max(known.acknowledged, commit);
-        known.anchored = isAll ? commit : 0;
+        if (!known.oversized.isEmpty()) {
+            try (Published now = published.get()) {
+                known.oversized = known.oversized.after(commit, now);
+            }
+        }
+        if (known.oversized.isEmpty()) {
+            known.acknowledged = Math.max(known.acknowledged, commit);
+            known.anchored = isAll ? commit : 0;
+        } else {
+            known.anchored = 0;
+            known.lastError =
+                    OversizedDocuments.complaint(known.oversized.commits().firstKey());
+        }
         touched(known);
+    }
+
+    void tooLarge(Partner partner, DocumentKey key, long commit) {
+        Known known = of(partner);
+        known.oversized = known.oversized.with(key, commit);
+        known.lastError = OversizedDocuments.complaint(key);
+        log.error("{}; {} waits for it until its largest fields are overwritten", known.lastError, known.key);
+        touched(known);
+        // Written at once: the next session begins behind it.
+        save();
     }
 
     /** What {@link #serverHas} says, but the greatest number where no server was ever met: then nothing waits for one. */
@@ -232,7 +264,8 @@ final class Partners {
                                 known.isServer,
                                 known.acknowledged,
                                 known.lastReceivedMs,
-                                known.lastMetMs)
+                                known.lastMetMs,
+                                known.oversized.commits())
                         .put());
             }
         }

@@ -15,6 +15,7 @@ import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
 import io.ibid.core.sync.direction.Scratch;
@@ -261,7 +262,7 @@ public final class SyncEngine {
         }
 
         @Override
-        public Access access() {
+        public ScopedAccess access() {
             return access;
         }
 
@@ -318,12 +319,8 @@ public final class SyncEngine {
         }
 
         @Override
-        public void withheld(Partner partner, String collection) {
-            log.warn(
-                    "documents of {} are kept from {}, who subscribes to them: their sync scope is {}",
-                    collection,
-                    partner.peerKey(),
-                    access.scopes().of(collection).text());
+        public void tooLarge(Partner partner, DocumentKey key, long commit) {
+            partners.tooLarge(partner, key, commit);
         }
 
         @Override

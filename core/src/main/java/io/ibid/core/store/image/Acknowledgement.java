@@ -1,9 +1,13 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What is known of a partner between its sessions. Per node and written lazily: losing the newest one costs nothing but a stale row
@@ -15,15 +19,22 @@ import io.ibid.core.value.ByteWriter;
  * @param commit our greatest commit that it acknowledged as durable
  * @param lastReceivedMs when the last unit with content from it was applied, milliseconds since 1970, 0 for never
  * @param lastMetMs when it was last heard of in a session, milliseconds since 1970, 0 when that is not known
+ * @param oversized documents that were too large to be sent to it, each with its commit at that time
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Acknowledgement(
-        byte[] peerKey, StoreId storeId, boolean isServer, long commit, long lastReceivedMs, long lastMetMs) {
+        byte[] peerKey,
+        StoreId storeId,
+        boolean isServer,
+        long commit,
+        long lastReceivedMs,
+        long lastMetMs,
+        SortedMap<DocumentKey, Long> oversized) {
     private static final StoreId NO_STORE = new StoreId(0, 0);
 
     /** What stays of servers whose rows are gone: that there was one. */
     public static Acknowledgement formerServer() {
-        return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0);
+        return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0, new TreeMap<>());
     }
 
     /** Whether this is {@link #formerServer}, and no partner. */
@@ -44,6 +55,8 @@ public record Acknowledgement(
                 .varint(commit)
                 .varint(lastReceivedMs)
                 .varint(lastMetMs);
+        oversized.forEach(
+                (key, at) -> out.text(key.collection()).blob(key.id().bytes()).varint(at));
         return new SidePut(Keys.acknowledgement(peerKey), out.toByteArray());
     }
 
@@ -56,8 +69,10 @@ public record Acknowledgement(
         long lastReceivedMs = in.varint();
         // Rows of the first versions end here.
         long lastMetMs = in.remaining() == 0 ? 0 : in.varint();
-        Acknowledgement row = new Acknowledgement(peerKey, storeId, isServer, commit, lastReceivedMs, lastMetMs);
-        in.expectEnd();
-        return row;
+        SortedMap<DocumentKey, Long> oversized = new TreeMap<>();
+        while (in.remaining() > 0) {
+            oversized.put(new DocumentKey(in.text(), DocumentId.ofBytes(in.blob())), in.varint());
+        }
+        return new Acknowledgement(peerKey, storeId, isServer, commit, lastReceivedMs, lastMetMs, oversized);
     }
 }

@@ -5,9 +5,10 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.partner.Access;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.RoutingFields;
+import io.ibid.core.sync.partner.ScopedAccess;
 import java.util.List;
 
 /** What the directions of a session need of the database around it. Loop only. */
@@ -19,7 +20,7 @@ public interface DirectionHost {
 
     Ablation ablation();
 
-    Access access();
+    ScopedAccess access();
 
     /** The newest durable state; the caller closes it. */
     Published published();
@@ -47,8 +48,8 @@ public interface DirectionHost {
      */
     void acknowledged(Partner partner, long commit, boolean delivered);
 
-    /** For the first time in this session a document of the collection is kept from the partner, who subscribes to it, by its scope. */
-    void withheld(Partner partner, String collection);
+    /** The document, as this commit left it, was not sent to the partner: nobody could read its entry. */
+    void tooLarge(Partner partner, DocumentKey key, long commit);
 
     /** Something went wrong with the partner that does not end the session; its row says so. */
     void blamed(Partner partner, String what);

@@ -5,7 +5,6 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.wire.Limits;
 import org.slf4j.Logger;
 
 /** Which documents a partner may have, and the count of those kept away. Loop only. */
@@ -31,7 +30,11 @@ final class OutwardGate {
         }
         if (!host.access().isInScope(partner, key.collection())) {
             if (tally.withheldByScope(key.collection())) {
-                host.withheld(partner, key.collection());
+                log.warn(
+                        "documents of {} are kept from {}, who subscribes to them: their sync scope is {}",
+                        key.collection(),
+                        partner.peerKey(),
+                        host.access().scopes().of(key.collection()).text());
             }
             return false;
         }
@@ -43,12 +46,8 @@ final class OutwardGate {
     }
 
     /** Nobody could read the document's entry: it waits until a write makes it smaller, and nothing else waits with it. */
-    void tooLarge(DocumentKey key) {
-        String what = "document " + key.id() + " in " + key.collection()
-                + " cannot be sent: what was written to it takes more than " + (Limits.ENTRY_BYTES_MAX >> 20)
-                + " MiB, concurrent versions of its fields included";
-        log.error("{}; {} waits for it until its largest fields are overwritten", what, partner.peerKey());
-        host.blamed(partner, what);
+    void tooLarge(DocumentKey key, long commit) {
+        host.tooLarge(partner, key, commit);
     }
 
     /** Whether the partner may as much as be asked about the document. */

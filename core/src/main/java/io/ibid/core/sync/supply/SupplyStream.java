@@ -108,7 +108,7 @@ final class SupplyStream implements ChangeCursor.Sink {
             boolean isDigest = isLazy && !isAwaited;
             Delta delta = isDigest ? null : record.document().extract(known);
             if (delta != null && record.sizeBytes() > SURELY_SENT_BYTES && !LaneWriter.fits(key, delta)) {
-                gate.tooLarge(key);
+                gate.tooLarge(key, record.commit());
                 return;
             }
             LaneWriter stream = out.lane(number);
