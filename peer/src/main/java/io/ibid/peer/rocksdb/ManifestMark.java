@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +20,8 @@ import java.util.regex.Pattern;
  */
 final class ManifestMark {
     private static final String FILE = "ibid_manifest";
-    private static final Pattern MARK = Pattern.compile("(MANIFEST-[0-9]+) ([0-9]{1,18})\n");
+    private static final int DIGITS = 18;
+    private static final Pattern MARK = Pattern.compile("(MANIFEST-[0-9]+) ([0-9]{1," + DIGITS + "})\n");
 
     private final Path directory;
 
@@ -62,8 +64,21 @@ final class ManifestMark {
             // A compaction may just be appending. What a power cut takes back of that must not look like damage.
             file.force(false);
         }
-        String mark = manifest + " " + bytes + "\n";
-        DurableFile.write(directory.resolve(FILE), mark.getBytes(StandardCharsets.ISO_8859_1), false);
+        String digits = Long.toString(bytes);
+        String mark = manifest + " " + "0".repeat(DIGITS - digits.length()) + digits + "\n";
+        write(mark.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** In place when its length stays, as nearly always: a disk writes one block whole or not at all, and a new file would slow each opening. */
+    private void write(byte[] mark) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (Files.exists(file) && Files.size(file) == mark.length) {
+            try (RandomAccessFile synced = new RandomAccessFile(file.toFile(), "rwd")) {
+                synced.write(mark);
+            }
+        } else {
+            DurableFile.write(file, mark, false);
+        }
     }
 
     /** The name of the manifest in force, or whatever a damaged CURRENT says. */
