@@ -78,7 +78,7 @@ final class EarlyView {
 
     /** What the design does not do: everything becomes visible as it comes. */
     private void showUnready() {
-        for (ReceiveLane lane : lanes.byNumber().values()) {
+        for (ReceiveLane lane : lanes.all()) {
             List<Segment> some = lane.staging().takeReadUpTo(Long.MAX_VALUE);
             if (!some.isEmpty()) {
                 application.show(some, null, isShown -> look());

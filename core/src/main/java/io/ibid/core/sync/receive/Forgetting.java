@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Documents that were evicted here and that a supplier must take for unknown again. Loop only. */
 final class Forgetting {
-    private final List<DocumentKey> waiting = new ArrayList<>();
+    private List<DocumentKey> waiting = List.of();
     private Map<DocumentKey, Told> told = Collections.emptyMap();
     private long number;
 
@@ -27,6 +27,7 @@ final class Forgetting {
         if (documents.isEmpty()) {
             return;
         }
+        waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
         waiting.addAll(documents);
         told = told.isEmpty() ? new TreeMap<>() : told;
         // Not yet told, so no CUT can have seen it.
@@ -43,6 +44,7 @@ final class Forgetting {
         }
         List<DocumentKey> part = List.copyOf(waiting.subList(0, fitting(waiting)));
         waiting.subList(0, part.size()).clear();
+        waiting = waiting.isEmpty() ? List.of() : waiting; // it may have grown large
         number++;
         part.forEach(key -> told.computeIfPresent(key, (same, before) -> new Told(number, before.commit)));
         return new Message.Forget(number, part);

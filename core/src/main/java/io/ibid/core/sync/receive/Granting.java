@@ -87,8 +87,7 @@ final class Granting {
     }
 
     private void requireEnd() {
-        ReceiveLane live = lanes.byNumber().get(0);
-        long staged = live == null ? 0 : live.staging().bytes();
+        long staged = lanes.liveBytes();
         long nowMs = host.env().clock().monotonicMs();
         // Less than a supplier may send in one go fills nothing, and behind a CUT it waits for us.
         boolean isEndless = quota.isFull() && staged > host.config().creditBytes() && !application.isBusy();

@@ -7,11 +7,9 @@ import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -26,7 +24,7 @@ final class ReceiveLanes {
     private final OwnQueries own;
     private final Function<CreditWindow, ReceiveLane> lanes;
     /** The open ones, by number. */
-    private final SortedMap<Integer, ReceiveLane> byNumber = new TreeMap<>();
+    private final ByLane<ReceiveLane> byNumber = new ByLane<>();
     /** By number too, but it counts for the whole session. */
     private final ByLane<CreditWindow> credits = new ByLane<>();
 
@@ -43,7 +41,7 @@ final class ReceiveLanes {
     }
 
     ReceiveLane open(Message.ResumeOk ok) {
-        ReceiveLane lane = byNumber.computeIfAbsent(
+        ReceiveLane lane = byNumber.get(
                 ok.lane(), number -> lanes.apply(credits.get(number, any -> new CreditWindow(creditBytes))));
         lane.open(ok);
         return lane;
@@ -51,7 +49,7 @@ final class ReceiveLanes {
 
     /** The supplier has opened its lanes. */
     boolean isOpen() {
-        return byNumber.containsKey(LIVE);
+        return byNumber.find(LIVE) != null;
     }
 
     /** How many bytes the supplier may send on the lane in all, when that is worth a message now; else 0. */
@@ -62,24 +60,30 @@ final class ReceiveLanes {
 
     /** The lane that a message speaks of. */
     ReceiveLane get(int number, String message) {
-        ReceiveLane lane = byNumber.get(number);
+        ReceiveLane lane = byNumber.find(number);
         if (lane == null) {
             throw new ProtocolException(message + " on lane " + number + ", which is not open");
         }
         return lane;
     }
 
-    SortedMap<Integer, ReceiveLane> byNumber() {
-        return Collections.unmodifiableSortedMap(byNumber);
+    /** The bytes that are staged on the live lane. */
+    long liveBytes() {
+        ReceiveLane live = byNumber.find(LIVE);
+        return live == null ? 0 : live.staging().bytes();
+    }
+
+    List<ReceiveLane> all() {
+        return byNumber.from(LIVE);
     }
 
     /** The open lanes but the live one. */
     List<ReceiveLane> backfills() {
-        return List.copyOf(byNumber.tailMap(LIVE + 1).values());
+        return byNumber.from(LIVE + 1);
     }
 
     boolean isDownloading() {
-        return byNumber.size() > 1;
+        return all().size() > 1;
     }
 
     /** The queries of open backfills: a CUT of the live lane alone says nothing of them. */
@@ -125,7 +129,7 @@ final class ReceiveLanes {
 
     /** What could not be shown early waits for the CUT of its lane, which may have come meanwhile. */
     void takeBack(ReceiveLane lane, List<Segment> segments) {
-        if (byNumber.containsValue(lane)) {
+        if (all().contains(lane)) {
             lane.staging().adopt(segments);
         } else {
             unit.addAll(0, segments);
@@ -180,7 +184,7 @@ final class ReceiveLanes {
     /** Everything, none of which changes any more. */
     List<Segment> seal() {
         List<Segment> all = new ArrayList<>(unit);
-        byNumber.values().forEach(lane -> all.addAll(lane.staging().seal()));
+        all().forEach(lane -> all.addAll(lane.staging().seal()));
         return all;
     }
 }

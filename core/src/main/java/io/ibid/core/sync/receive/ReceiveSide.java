@@ -311,7 +311,7 @@ public final class ReceiveSide {
         offered.unanswered().forEach(this::leave);
         host.downloads().preview().left(partner.storeId());
         application.close();
-        lanes.byNumber().values().forEach(lane -> lane.staging().close());
+        lanes.all().forEach(lane -> lane.staging().close());
     }
 
     private void applied() {

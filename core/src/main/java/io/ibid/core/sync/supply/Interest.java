@@ -6,6 +6,7 @@ import io.ibid.core.sync.direction.Selection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -19,7 +20,7 @@ final class Interest {
     /** In the order of their numbers. */
     private List<WantedQuery> queries = List.of();
 
-    private final SortedMap<String, List<WantedQuery>> byCollection = new TreeMap<>();
+    private Map<String, List<WantedQuery>> byCollection = Collections.emptyMap();
     /** Collections that the partner must be offered again from the beginning. */
     private Set<String> reopened = Collections.emptySet();
 
@@ -103,16 +104,21 @@ final class Interest {
 
     private void index() {
         everything = null;
-        byCollection.clear();
+        SortedMap<String, List<WantedQuery>> sorted = new TreeMap<>();
         for (WantedQuery wanted : queries) {
             if (wanted.query == null) {
                 everything = wanted;
             } else if (!wanted.query.isSystem()) {
-                byCollection
-                        .computeIfAbsent(wanted.query.collection(), name -> new ArrayList<>(1))
+                sorted.computeIfAbsent(wanted.query.collection(), name -> new ArrayList<>())
                         .add(wanted);
             }
         }
+        // Kept as long as the session, so without room to grow.
+        sorted.replaceAll((collection, some) -> List.copyOf(some));
+        byCollection = sorted.size() == 1
+                ? Collections.singletonMap(
+                        sorted.firstKey(), sorted.firstEntry().getValue())
+                : sorted;
     }
 
     /** The collections to look through; null for all user collections. */

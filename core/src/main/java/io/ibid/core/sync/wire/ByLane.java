@@ -1,6 +1,8 @@
 package io.ibid.core.sync.wire;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,25 @@ public final class ByLane<T> {
         return thing;
     }
 
+    public void remove(int lane) {
+        if (lane < things.length) {
+            things[lane] = null;
+        }
+    }
+
+    /** Those of this lane and all later ones, in their order. */
+    public List<T> from(int first) {
+        List<T> found = new ArrayList<>(things.length);
+        for (int lane = first; lane < things.length; lane++) {
+            T thing = find(lane);
+            if (thing != null) {
+                found.add(thing);
+            }
+        }
+        return found;
+    }
+
+    /** Whether no lane was ever used. */
     boolean isEmpty() {
         return things.length == 0;
     }
