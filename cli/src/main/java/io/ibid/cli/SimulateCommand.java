@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -110,6 +111,8 @@ final class SimulateCommand implements Callable<Integer> {
             // Simulated disks fail all the time; that the databases say so is no news here. Read when logging starts.
             System.setProperty("ibid.log", "OFF");
         }
+        // Started here: when several worlds start it at once, SLF4J prints a warning.
+        LoggerFactory.getILoggerFactory();
         if (isLong) {
             return lasting(range);
         }
