@@ -52,9 +52,11 @@ class WorldTest {
      *
      * <p>1920: a sync to disk failed, and a partner was then told of a change that "we have it": the comparison with what was lost had been made
      * before anybody knew.
+     *
+     * <p>4273: a session on a half-open link ended after the next one had begun, and left a download in scratch for which nobody came.
      */
     @ParameterizedTest
-    @ValueSource(longs = {700_113, 950_147, 1_920})
+    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273})
     void what_once_went_wrong_stays_mended(long seed) {
         run(seed, seed);
     }

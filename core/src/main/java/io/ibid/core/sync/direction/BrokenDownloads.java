@@ -22,7 +22,7 @@ public final class BrokenDownloads {
         this.timers = timers;
     }
 
-    public void leave(StoreId supplier, Leftover download) {
+    void leave(StoreId supplier, Leftover download) {
         Timers.Timer end = timers.after(KEPT_MS, () -> {
             bySupplier.getOrDefault(supplier, new ArrayList<>()).removeIf(one -> one.download() == download);
             discard(download);

@@ -7,7 +7,9 @@ import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.value.MalformedException;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What is known of downloads beyond the session that they run in: where this database stands with each supplier, what broke off, and
@@ -19,6 +21,9 @@ public final class Downloads {
     private final Preview preview;
     private final Setback setback;
     private final EagerLinks eagerLinks = new EagerLinks();
+    /** The session with each supplier that began last, while it runs. */
+    private final SortedMap<StoreId, Conversation> newest = new TreeMap<>();
+
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
     /**
@@ -43,6 +48,23 @@ public final class Downloads {
             }
         } catch (MalformedException unreadable) {
             // A session with the supplier tells of it, and begins anew.
+        }
+    }
+
+    /** A session with the supplier begins. */
+    public void met(StoreId supplier, Conversation session) {
+        newest.put(supplier, session);
+        preview.met(supplier);
+    }
+
+    /** A session has ended. On a half-open link that may be long after the next one began: then the supplier is not gone, and nobody comes for what is left. */
+    public void left(StoreId supplier, Conversation session, List<Leftover> unfinished) {
+        newest.remove(supplier, session);
+        if (newest.containsKey(supplier)) {
+            unfinished.forEach(broken::discard);
+        } else {
+            unfinished.forEach(download -> broken.leave(supplier, download));
+            preview.left(supplier);
         }
     }
 

@@ -42,7 +42,7 @@ public final class Preview {
     }
 
     /** The supplier is there. */
-    public void met(StoreId who) {
+    void met(StoreId who) {
         if (who.equals(supplier) && patience != null) {
             patience.cancel();
             patience = null;
@@ -50,7 +50,7 @@ public final class Preview {
     }
 
     /** The supplier is gone, perhaps for good. */
-    public void left(StoreId who) {
+    void left(StoreId who) {
         if (who.equals(supplier) && patience == null) {
             patience = timers.after(PATIENCE_MS, () -> end(who));
         }

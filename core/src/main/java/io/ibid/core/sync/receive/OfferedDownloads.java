@@ -20,7 +20,10 @@ final class OfferedDownloads {
 
     private final BrokenDownloads broken;
     private final OwnQueries queries;
-    private Map<Integer, Download> byNumber = Collections.emptyMap();
+    private Map<Integer, Offer> byNumber = Collections.emptyMap();
+
+    /** @param ids of its queries when it was offered: the answer names them, even if they were cancelled since */
+    private record Offer(Download download, List<Long> ids) {}
 
     OfferedDownloads(BrokenDownloads broken, OwnQueries queries) {
         this.broken = broken;
@@ -58,17 +61,17 @@ final class OfferedDownloads {
 
     private void offer(Download download) {
         byNumber = byNumber.isEmpty() ? new TreeMap<>() : byNumber;
-        byNumber.put(byNumber.size() + 1, download);
+        byNumber.put(byNumber.size() + 1, new Offer(download, queries.idsOf(download.queries())));
     }
 
     /** What RESUME says of them. */
     List<Message.Unfinished> named(boolean isForgetful) {
         return byNumber.values().stream()
-                .map(download -> new Message.Unfinished(
-                        queries.idsOf(download.queries()),
-                        download.reached(),
-                        download.tags(),
-                        isForgetful ? List.of() : download.needed()))
+                .map(offer -> new Message.Unfinished(
+                        offer.ids,
+                        offer.download.reached(),
+                        offer.download.tags(),
+                        isForgetful ? List.of() : offer.download.needed()))
                 .toList();
     }
 
@@ -76,18 +79,18 @@ final class OfferedDownloads {
     @Nullable
     Download taken(Message.ResumeOk ok) {
         if (ok.unfinished() > 0) {
-            Download download = byNumber.remove(ok.unfinished());
-            if (download == null) {
+            Offer offer = byNumber.remove(ok.unfinished());
+            if (offer == null) {
                 throw new ProtocolException("RESUME_OK goes on with a download that was not offered");
             }
-            return download;
+            return offer.download;
         }
         List<Long> begun = new ArrayList<>(ok.queries());
         begun.addAll(ok.returning());
-        byNumber.values().removeIf(download -> {
-            boolean isVoid = queries.idsOf(download.queries()).stream().anyMatch(begun::contains);
+        byNumber.values().removeIf(offer -> {
+            boolean isVoid = offer.ids.stream().anyMatch(begun::contains);
             if (isVoid) {
-                broken.discard(download);
+                broken.discard(offer.download);
             }
             return isVoid;
         });
@@ -96,6 +99,6 @@ final class OfferedDownloads {
 
     /** Those that the supplier has not answered. */
     List<Download> unanswered() {
-        return List.copyOf(byNumber.values());
+        return byNumber.values().stream().map(Offer::download).toList();
     }
 }

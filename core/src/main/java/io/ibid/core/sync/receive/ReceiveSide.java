@@ -10,6 +10,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.CreditWindow;
 import io.ibid.core.sync.direction.DirectionHost;
+import io.ibid.core.sync.direction.Leftover;
 import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.direction.StagingRoom;
 import io.ibid.core.sync.partner.Partner;
@@ -80,7 +81,7 @@ public final class ReceiveSide {
     /** Reads the token and what was evicted since, off the loop since that is a scan, then says where we stand. */
     public void start() {
         resuming = true;
-        host.downloads().preview().met(partner.storeId());
+        host.downloads().met(partner.storeId(), session);
         Published published = host.published();
         ResumeToken found = tokens.load(published);
         List<DocumentKey> evicted = new ArrayList<>();
@@ -307,9 +308,9 @@ public final class ReceiveSide {
         held.close();
         reconciliation.close();
         granting.close();
-        lanes.leave(application.isApplying()).forEach(this::leave);
-        offered.unanswered().forEach(this::leave);
-        host.downloads().preview().left(partner.storeId());
+        List<Leftover> unfinished = new ArrayList<>(lanes.leave(application.isApplying()));
+        unfinished.addAll(offered.unanswered());
+        host.downloads().left(partner.storeId(), session, unfinished);
         application.close();
         lanes.all().forEach(lane -> lane.staging().close());
     }
@@ -317,10 +318,6 @@ public final class ReceiveSide {
     private void applied() {
         granting.applied();
         early.applied();
-    }
-
-    private void leave(Download download) {
-        host.downloads().broken().leave(partner.storeId(), download);
     }
 
     // ---- for the status rows
