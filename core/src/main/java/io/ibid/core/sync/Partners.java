@@ -99,9 +99,7 @@ final class Partners {
             }
             Known known = new Known(PeerKey.of(row.peerKey()), row.storeId(), row.isServer());
             known.acknowledged = row.commit();
-            if (!row.oversized().isEmpty()) {
-                known.oversized = new OversizedDocuments(row.oversized());
-            }
+            known.oversized = new OversizedDocuments(row.oversized());
             known.lastReceivedMs = row.lastReceivedMs();
             known.isUnsaved = row.lastMetMs() == 0;
             known.lastMetMs = known.isUnsaved ? env.clock().wallMs() : row.lastMetMs();

@@ -48,9 +48,9 @@ class ActorTest {
         document.edit(new Dot(10, actor), Ablation.NONE).insert(false);
         long stub = Authorship.stub(document, actor);
         assertThat(stub).isEqualTo(10);
-        assertThat(Authorship.needsNewEpoch(new Document().vv(), actor, stub, Ablation.NONE))
+        assertThat(Authorship.needsNewEpoch(VersionVector.EMPTY, actor, stub, Ablation.NONE))
                 .isTrue();
-        assertThat(Authorship.needsNewEpoch(new Document().vv(), actor, 0, Ablation.NONE))
+        assertThat(Authorship.needsNewEpoch(VersionVector.EMPTY, actor, 0, Ablation.NONE))
                 .isFalse();
         assertThat(Authorship.needsNewEpoch(document.vv(), actor, stub, Ablation.NONE))
                 .isFalse();
