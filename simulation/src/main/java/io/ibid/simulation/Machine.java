@@ -47,10 +47,14 @@ record Machine(
 
     /** The same with disks that take up to a fifth of a second to sync. */
     Machine withSlowDisks() {
+        return withSlowDisks(200_000);
+    }
+
+    Machine withSlowDisks(long usMax) {
         return new Machine(
                 latencyUsMax,
                 workUsMax,
-                200_000,
+                usMax,
                 bytesPerSecond,
                 clockSkewMsMax,
                 chunkBytes,

@@ -121,6 +121,15 @@ final class Lab {
     }
 
     SimulatedPeer peer(boolean isServer, String databaseId) {
+        return peer(machine, isServer, databaseId);
+    }
+
+    /** One whose syncs take seconds. */
+    SimulatedPeer deviceWithSlowDisk() {
+        return peer(machine.withSlowDisks(3_000_000), false, SimulatedPeer.DATABASE);
+    }
+
+    private SimulatedPeer peer(Machine machine, boolean isServer, String databaseId) {
         SimulatedPeer peer =
                 new SimulatedPeer(time, network, machine, ablation, random.split(), peers.size(), isServer, databaseId);
         peers.add(peer);

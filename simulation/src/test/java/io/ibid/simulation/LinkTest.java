@@ -2,15 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Links between peers: relays, silence, doubles, strangers, stops. */
 class LinkTest extends SessionScene {
@@ -65,6 +62,26 @@ class LinkTest extends SessionScene {
     }
 
     @Test
+    void who_is_refused_for_a_link_that_only_the_partner_believes_in_dials_again() {
+        List<SimulatedPeer> two = Stream.of(lab.peer(true), lab.peer(true))
+                .sorted(Comparator.comparing(SimulatedPeer::peerKey))
+                .toList();
+        SimulatedPeer smaller = two.getFirst();
+        SimulatedPeer greater = two.getLast();
+        lab.start(greater, List.of());
+        lab.start(smaller, List.of(greater));
+        lab.run(500);
+        lab.network.died(greater.address(), false);
+        Lab.process(greater).database().sync().connect(smaller.address());
+        lab.run(500);
+        assertThat(lab.labels()).contains("ERROR");
+        Lab.process(smaller).database().sync().disconnect(greater.address());
+        lab.write(smaller, t -> Lab.insert(t, "cars", "c", "x", 1));
+        lab.run(3_000);
+        assertThat(Lab.field(greater, "cars", "c", "x")).isEqualTo("1");
+    }
+
+    @Test
     void a_peer_of_another_database_is_refused_by_name() {
         server = lab.peer(true);
         SimulatedPeer stranger = lab.peer(true, "other");
@@ -83,22 +100,11 @@ class LinkTest extends SessionScene {
         server = lab.peer(true);
         SimulatedPeer stranger = lab.peer(true, "other");
         lab.start(server, List.of());
-        Logger logger = (Logger) LoggerFactory.getLogger("io.ibid.core.sync.Farewells");
-        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-        warnings.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(warnings);
-        try {
+        List<String> warnings = Warnings.of("io.ibid.core.sync.Farewells", () -> {
             lab.start(stranger, List.of(server));
             lab.run(600_000);
-        } finally {
-            logger.detachAppender(warnings);
-            logger.setLevel(null);
-        }
-        assertThat(warnings.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .hasSize(2)
-                .allMatch(line -> line.contains("this is database"));
+        });
+        assertThat(warnings).hasSize(2).allMatch(line -> line.contains("this is database"));
         assertThat(lab.labels().stream().filter("HELLO"::equals)).hasSizeBetween(2 * 20, 2 * 35);
     }
 

@@ -61,6 +61,20 @@ class ScopeTest extends SessionScene {
     }
 
     @Test
+    void the_log_says_once_from_whom_a_scope_keeps_what_he_subscribes_to() {
+        star();
+        scope(device, "cars", SyncScope.BIG_PEER_ONLY);
+        List<String> warnings = Warnings.of("io.ibid.core.sync.supply", () -> {
+            insertCars(device, 200);
+            lab.run(2_000);
+        });
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("cars", friend.peerKey().toString(), "BigPeerOnly");
+    }
+
+    @Test
     void a_collection_reaches_the_server_through_a_peer_without_the_scope() {
         star();
         SimulatedPeer relay = lab.peer(false);

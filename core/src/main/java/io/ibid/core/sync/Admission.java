@@ -82,7 +82,7 @@ final class Admission {
         }
     }
 
-    private static boolean isWith(Session session, PeerKey peer) {
+    static boolean isWith(Session session, PeerKey peer) {
         Partner partner = session.partner();
         return partner != null && partner.peerKey().equals(peer);
     }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The addresses to which a connection is kept. Loop only. */
 final class Diallings {
+    /** When the partner prefers a link that has no end here: it will find that one dead, and may not be able to dial again. */
+    private static final long HALF_OPEN_RETRY_MS = 1_000;
+
     private final Env env;
     private final BiFunction<Link, Dialling, Session> connected;
     private final SortedMap<String, Dialling> byAddress = new TreeMap<>();
@@ -66,14 +69,19 @@ final class Diallings {
         }
     }
 
-    void ended(Session session, String reason) {
+    /** @param others the sessions that are left */
+    void ended(Session session, String reason, List<Session> others) {
         Partner partner = session.partner();
         Dialling dialling = of(session);
         if (partner != null) {
             byAddress.values().forEach(waiting -> waiting.gone(partner.peerKey()));
         }
         if (dialling != null && partner != null && session.error() == FaultCode.DUPLICATE) {
-            dialling.waitFor(partner.peerKey());
+            if (others.stream().anyMatch(other -> Admission.isWith(other, partner.peerKey()))) {
+                dialling.waitFor(partner.peerKey());
+            } else {
+                dialling.ended(reason, HALF_OPEN_RETRY_MS, false);
+            }
         } else if (dialling != null) {
             FaultCode error = session.error();
             if (partner == null && error == null) {

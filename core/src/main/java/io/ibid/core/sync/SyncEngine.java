@@ -389,7 +389,7 @@ public final class SyncEngine {
         public void ended(Session session, String reason) {
             sessions.remove(session);
             partners.left(session);
-            diallings.ended(session, reason);
+            diallings.ended(session, reason, sessions);
         }
     }
 }

@@ -6,8 +6,11 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.ResumeToken;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,8 +24,8 @@ public final class Downloads {
     private final Preview preview;
     private final Setback setback;
     private final EagerLinks eagerLinks = new EagerLinks();
-    /** The session with each supplier that began last, while it runs. */
-    private final SortedMap<StoreId, Conversation> newest = new TreeMap<>();
+    /** Mostly one with a supplier: two while a link is half open. */
+    private final SortedMap<StoreId, List<Conversation>> sessions = new TreeMap<>();
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
@@ -53,19 +56,34 @@ public final class Downloads {
 
     /** A session with the supplier begins. */
     public void met(StoreId supplier, Conversation session) {
-        newest.put(supplier, session);
+        sessions.computeIfAbsent(supplier, first -> new ArrayList<>(1)).add(session);
         preview.met(supplier);
     }
 
     /** A session has ended. On a half-open link that may be long after the next one began: then the supplier is not gone, and nobody comes for what is left. */
     public void left(StoreId supplier, Conversation session, List<Leftover> unfinished) {
-        newest.remove(supplier, session);
-        if (newest.containsKey(supplier)) {
+        List<Conversation> running = sessionsWith(supplier);
+        running.remove(session);
+        if (!running.isEmpty()) {
             unfinished.forEach(broken::discard);
         } else {
+            sessions.remove(supplier);
             unfinished.forEach(download -> broken.leave(supplier, download));
             preview.left(supplier);
         }
+    }
+
+    /** Nothing more is taken from the supplier but in this session. */
+    public void endOthers(StoreId supplier, Conversation session) {
+        for (Conversation other : List.copyOf(sessionsWith(supplier))) {
+            if (other != session) {
+                other.fail(FaultCode.DUPLICATE, "the two peers go on over another link");
+            }
+        }
+    }
+
+    private List<Conversation> sessionsWith(StoreId supplier) {
+        return Objects.requireNonNull(sessions.get(supplier), "a supplier that was not met");
     }
 
     /** A commit was published. */

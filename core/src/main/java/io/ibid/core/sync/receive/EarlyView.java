@@ -24,6 +24,7 @@ final class EarlyView {
     private final OwnQueries queries;
     private final TokenKeeping tokens;
     private final UnitApplication application;
+    private final HeldReply held;
     private final Ablation ablation;
 
     EarlyView(
@@ -32,13 +33,15 @@ final class EarlyView {
             ReceiveLanes lanes,
             OwnQueries queries,
             TokenKeeping tokens,
-            UnitApplication application) {
+            UnitApplication application,
+            HeldReply held) {
         this.host = host;
         this.partner = partner;
         this.lanes = lanes;
         this.queries = queries;
         this.tokens = tokens;
         this.application = application;
+        this.held = held;
         this.ablation = host.ablation();
     }
 
@@ -53,7 +56,8 @@ final class EarlyView {
 
     /** Something has come or was applied: shows what may be shown now. */
     void look() {
-        if (application.isApplying()) {
+        // On their way from the stage to the store documents would be missing in the answer to HELD.
+        if (application.isApplying() || held.isOpen()) {
             return;
         }
         if (ablation.has(Ablation.Switch.PROGRESSIVE)) {

@@ -23,26 +23,34 @@ final class HeldReply {
     private final ReceiveLanes lanes;
     private final OwnQueries queries;
     private final SessionKey key;
+    private final Stocktaking stocktaking;
 
     private Message.@Nullable Held waiting;
-    private @Nullable String walking;
+    private boolean isAnswering;
     /** The question whose documents the supplier was asked to list. */
     private @Nullable String listed;
 
     private int candidates;
     private boolean closed;
 
-    HeldReply(DirectionHost host, Conversation session, ReceiveLanes lanes, OwnQueries queries, SessionKey key) {
+    HeldReply(
+            DirectionHost host,
+            Conversation session,
+            ReceiveLanes lanes,
+            OwnQueries queries,
+            SessionKey key,
+            Stocktaking stocktaking) {
         this.host = host;
         this.session = session;
         this.lanes = lanes;
         this.queries = queries;
         this.key = key;
+        this.stocktaking = stocktaking;
     }
 
     /** Whether a question is open: there is no CUT meanwhile. */
     boolean isOpen() {
-        return waiting != null || walking != null || listed != null;
+        return isAnswering || listed != null;
     }
 
     void on(Message.Held question) {
@@ -63,10 +71,11 @@ final class HeldReply {
             case Holding.ListPlease please -> throw new AssertionError(please);
             case Holding.Hits hits -> throw new AssertionError(hits);
         }
-        // What is staged now is a part of the unit like any other, and does not change any more.
-        lanes.seal();
-        waiting = question;
-        settled();
+        isAnswering = true;
+        stocktaking.whenExact(() -> {
+            waiting = question;
+            settled();
+        });
     }
 
     /** Something was put away: what waited for it goes on. */
@@ -80,7 +89,6 @@ final class HeldReply {
 
     private void walk(Message.Held question) {
         String collection = question.collection();
-        walking = collection;
         Published published = host.published();
         HeldAnswer answer = new HeldAnswer(collection, queries.on(collection), lanes.seal(), key.hash());
         Supplier<Holding> work = question.holding() instanceof Holding.Listing(List<Long> hashes)
@@ -101,7 +109,7 @@ final class HeldReply {
     }
 
     private void say(String collection, Holding found, @Nullable Throwable failure) {
-        walking = null;
+        isAnswering = false;
         if (failure != null) {
             session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
             return;

@@ -50,9 +50,11 @@ final class ReceiveReconciliation {
     private final Conversation session;
     private final OwnQueries queries;
     private final SessionKey key;
+    private final Stocktaking stocktaking;
     private final Queue<Long> waiting = new ArrayDeque<>(1);
     private @Nullable Run run;
     private long theirDocuments;
+    private int stocktakingsAwaited;
     /** Collections of which the supplier has forgotten deletions; null: maybe of all. */
     private @Nullable Set<String> forgetful = Collections.emptySet();
 
@@ -80,11 +82,13 @@ final class ReceiveReconciliation {
         }
     }
 
-    ReceiveReconciliation(DirectionHost host, Conversation session, OwnQueries queries, SessionKey key) {
+    ReceiveReconciliation(
+            DirectionHost host, Conversation session, OwnQueries queries, SessionKey key, Stocktaking stocktaking) {
         this.host = host;
         this.session = session;
         this.queries = queries;
         this.key = key;
+        this.stocktaking = stocktaking;
     }
 
     /**
@@ -114,7 +118,19 @@ final class ReceiveReconciliation {
     void open(Message.ResumeOk ok) {
         waiting.addAll(ok.queries());
         theirDocuments = ok.documents();
+        if (ok.queries().stream().anyMatch(this::canBeLeft)) {
+            stocktakingsAwaited++;
+            stocktaking.whenExact(() -> {
+                stocktakingsAwaited--;
+                next();
+            });
+        }
         next();
+    }
+
+    private boolean canBeLeft(long id) {
+        SubscriptionQuery query = queries.has(id) ? queries.query(id) : null;
+        return query != null && !query.isUnfiltered();
     }
 
     /** Compares these complete queries once more. They go on meanwhile, CUTs included. */
@@ -151,7 +167,7 @@ final class ReceiveReconciliation {
     }
 
     private void next() {
-        while (run == null && !waiting.isEmpty()) {
+        while (run == null && stocktakingsAwaited == 0 && !waiting.isEmpty()) {
             long query = waiting.remove();
             if (queries.has(query)) {
                 begin(query, queries.query(query));

@@ -64,9 +64,10 @@ public final class ReceiveSide {
                 new UnitApplication(host, session, partner, lanes, queries, forgetting, tokens, this::applied);
         this.granting = new Granting(host, session, partner, lanes, application);
         this.offered = new OfferedDownloads(host.downloads().broken(), queries);
-        this.early = new EarlyView(host, partner, lanes, queries, tokens, application);
-        this.reconciliation = new ReceiveReconciliation(host, session, queries, key);
-        this.held = new HeldReply(host, session, lanes, queries, key);
+        Stocktaking stocktaking = new Stocktaking(host, session, partner.storeId());
+        this.reconciliation = new ReceiveReconciliation(host, session, queries, key, stocktaking);
+        this.held = new HeldReply(host, session, lanes, queries, key, stocktaking);
+        this.early = new EarlyView(host, partner, lanes, queries, tokens, application, held);
         this.comparison = new DailyComparison(host, tokens, reconciliation);
     }
 

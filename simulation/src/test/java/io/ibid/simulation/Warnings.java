@@ -1,0 +1,28 @@
+package io.ibid.simulation;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** What a scene puts into the log. */
+final class Warnings {
+    private Warnings() {}
+
+    static List<String> of(String loggerName, Runnable scene) {
+        Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        warnings.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(warnings);
+        try {
+            scene.run();
+        } finally {
+            logger.detachAppender(warnings);
+            logger.setLevel(null);
+        }
+        return warnings.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+}
