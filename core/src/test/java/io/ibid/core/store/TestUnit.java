@@ -95,6 +95,11 @@ final class TestUnit implements IncomingUnit {
             }
 
             @Override
+            public Staged again(int position) {
+                return staged.get(position);
+            }
+
+            @Override
             public void close() {}
         };
     }

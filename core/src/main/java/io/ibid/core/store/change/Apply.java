@@ -20,7 +20,6 @@ import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,11 +217,10 @@ public final class Apply {
 
     // ---- units
 
-    /** A document of which the unit has several deltas: written once, behind the last one. */
+    /** A document with deltas of the unit merged into it: written once, behind the last one. */
     private record Held(@Nullable Record record, Document document, boolean changed, int origin) {}
 
     private void unit(Change.Unit unit) {
-        TreeMap<DocumentKey, Held> repeated = new TreeMap<>();
         int supplier = base.names().stores.number(unit.unit().supplier());
         boolean sameState = unit.version() == base.version();
         try (IncomingUnit.Deltas deltas = unit.unit().open()) {
@@ -232,26 +230,23 @@ public final class Apply {
                     if (unit.behind().get(position)) {
                         owe(staged.key());
                     }
-                    continue;
-                }
-                if (unit.repeated().contains(staged.key())) {
-                    Held held = repeated.get(staged.key());
-                    if (held == null) {
-                        held = load(staged.key());
-                    }
-                    repeated.put(staged.key(), merge(held, staged, supplier));
-                } else {
+                } else if (!unit.repeated().contains(position)) {
                     boolean absent = sameState && unit.absent().get(position);
-                    write(
-                            staged.key(),
-                            merge(
-                                    absent ? new Held(null, new Document(), false, 0) : load(staged.key()),
-                                    staged,
-                                    supplier));
+                    Held held = absent ? new Held(null, new Document(), false, 0) : load(staged.key());
+                    write(staged.key(), merge(held, staged, supplier));
                 }
             }
+            for (int[] chain : unit.repeated().chains()) {
+                DocumentKey key = deltas.again(chain[0]).key();
+                Held held = load(key);
+                for (int link : chain) {
+                    if (unit.accepted().get(link)) {
+                        held = merge(held, deltas.again(link), supplier);
+                    }
+                }
+                write(key, held);
+            }
         }
-        repeated.forEach(this::write);
     }
 
     /** The supplier is behind on the document. */

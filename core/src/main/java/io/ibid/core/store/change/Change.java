@@ -7,7 +7,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import java.util.BitSet;
 import java.util.List;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,7 @@ public sealed interface Change extends Proposal {
      * behind on.
      *
      * @param accepted the positions of the deltas to merge, in the order of {@link IncomingUnit#open}
-     * @param repeated the documents with more than one accepted delta
+     * @param repeated the deltas of documents that have more than one
      * @param behind positions of deltas that bring nothing, of documents of which more is known here than the supplier has shown
      * @param absent the accepted positions whose document was not here when it was decided; good only on the state {@code version}
      * @param version the state that was decided on
@@ -75,7 +74,7 @@ public sealed interface Change extends Proposal {
             long hlc,
             IncomingUnit unit,
             BitSet accepted,
-            SortedSet<DocumentKey> repeated,
+            Repetitions repeated,
             BitSet behind,
             BitSet absent,
             long version,

@@ -42,6 +42,9 @@ public interface IncomingUnit {
         @Nullable
         Staged next();
 
+        /** One that this walk has given already; positions count from 0. */
+        Staged again(int position);
+
         @Override
         void close();
     }

@@ -1,58 +1,70 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.store.record.DocumentKey;
-import java.util.Arrays;
+import java.util.function.IntFunction;
 
 /**
- * Tells which documents a long sequence may name twice, at eight bytes a document: a set of 64-bit hashes in an open table. It may
- * suspect a document wrongly, never miss one. Confined to one use.
+ * Tells where a long sequence has named a document last, at eight bytes a document: an open table of hashes and positions. The names stay in the
+ * sequence, and are read again where hashes are equal. Confined to one use.
  */
 final class SeenKeys {
-
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
+    private static final long FREE = 0;
 
-    private long[] table = new long[1024];
+    private final IntFunction<DocumentKey> keyAt;
+    /** The position plus one in the upper half, the hash in the lower. */
+    private long[] table = new long[16];
+
     private int size;
 
-    /** Adds a document; false when it may have been added before. */
-    boolean add(DocumentKey key) {
+    SeenKeys(IntFunction<DocumentKey> keyAt) {
+        this.keyAt = keyAt;
+    }
+
+    /** Gives the position at which the document stood before; negative for none. */
+    int put(DocumentKey key, int position) {
         if (size * 2 >= table.length) {
             grow();
         }
-        if (!insert(hash(key))) {
-            return false;
+        int hash = hash(key);
+        int at = place(hash);
+        while (table[at] != FREE && !((int) table[at] == hash && key.equals(keyAt.apply(position(at))))) {
+            at = place(at + 1);
         }
-        size++;
-        return true;
+        int before = position(at);
+        size += before < 0 ? 1 : 0;
+        table[at] = (position + 1L) << Integer.SIZE | Integer.toUnsignedLong(hash);
+        return before;
     }
 
-    private static long hash(DocumentKey key) {
+    private int position(int at) {
+        return (int) (table[at] >>> Integer.SIZE) - 1;
+    }
+
+    private int place(int number) {
+        return number & table.length - 1;
+    }
+
+    private static int hash(DocumentKey key) {
         long hash = FNV_OFFSET ^ key.collection().hashCode();
         for (byte b : key.id().bytes()) {
             hash = (hash ^ b) * FNV_PRIME;
         }
-        hash ^= hash >>> 32;
-        // 0 marks a free place.
-        return hash == 0 ? 1 : hash;
-    }
-
-    private boolean insert(long hash) {
-        int mask = table.length - 1;
-        int at = (int) hash & mask;
-        while (table[at] != 0) {
-            if (table[at] == hash) {
-                return false;
-            }
-            at = at + 1 & mask;
-        }
-        table[at] = hash;
-        return true;
+        return Long.hashCode(hash);
     }
 
     private void grow() {
         long[] before = table;
         table = new long[before.length * 2];
-        Arrays.stream(before).filter(hash -> hash != 0).forEach(this::insert);
+        for (long entry : before) {
+            if (entry != FREE) {
+                int at = place((int) entry);
+                while (table[at] != FREE) {
+                    at = place(at + 1);
+                }
+                table[at] = entry;
+            }
+        }
     }
 }

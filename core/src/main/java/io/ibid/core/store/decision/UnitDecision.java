@@ -10,16 +10,15 @@ import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +26,20 @@ import org.jspecify.annotations.Nullable;
  * new? Either all of it can be applied, or none of it, and the supplier is told what to send again.
  *
  * <p>A unit may be much larger than memory, so it is walked, and per document only a hash is kept, to notice those with several
- * deltas; these are decided in a second walk, with all that is known of them.
+ * deltas; these are decided again afterwards, one at a time, with all that is known of them.
  *
  * <p>One use; confined to the holder of the writer turn.
  */
 final class UnitDecision {
+    /** More do not fit into one message; the rest is found when these have come. */
+    private static final int NEEDS_MAX = 10_000;
 
     private final Head head;
     private final Image image;
     private final Ablation ablation;
     private final IncomingUnit unit;
-    private final List<Need.Document> needs = new ArrayList<>();
+    private final Repetitions repeated = new Repetitions();
+    private final BitSet needed = new BitSet();
     private final BitSet accepted = new BitSet();
     private final BitSet behind = new BitSet();
     private final BitSet absent = new BitSet();
@@ -57,12 +59,16 @@ final class UnitDecision {
     }
 
     Proposal decide() {
-        SortedSet<DocumentKey> repeated = walkOnce();
-        if (!repeated.isEmpty()) {
-            walkRepeated(repeated);
-        }
-        if (!needs.isEmpty()) {
-            return new Need(needs);
+        try (IncomingUnit.Deltas deltas = unit.open()) {
+            walk(deltas);
+            repeated.chains().forEach(chain -> decideTogether(chain, deltas));
+            if (!needed.isEmpty()) {
+                return new Need(needed.stream()
+                        .limit(NEEDS_MAX)
+                        .mapToObj(position -> deltas.again(position).key())
+                        .map(key -> new Need.Document(key, head.vv(key)))
+                        .toList());
+            }
         }
         refusals.add(Refusals.Reason.SUBSCRIPTION, unwanted.cardinality());
         if (accepted.isEmpty() && behind.isEmpty()) {
@@ -83,24 +89,23 @@ final class UnitDecision {
                 head.effects(image.identity().epoch()));
     }
 
-    /** Decides on all first deltas of a document; says which documents seem to have another one. */
-    private SortedSet<DocumentKey> walkOnce() {
-        SortedSet<DocumentKey> repeated = new TreeSet<>();
-        SeenKeys seen = new SeenKeys();
-        try (IncomingUnit.Deltas deltas = unit.open()) {
-            int position = 0;
-            for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-                Refusals.Reason refusal = refusal(staged);
-                if (refusal != null) {
-                    refusals.add(refusal, staged.key());
-                } else if (seen.add(staged.key())) {
-                    decide(position, staged);
-                } else {
-                    repeated.add(staged.key());
-                }
+    /** Decides on the first delta of each document, and notes the others. */
+    private void walk(IncomingUnit.Deltas deltas) {
+        SeenKeys seen = new SeenKeys(earlier -> deltas.again(earlier).key());
+        int position = 0;
+        for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
+            Refusals.Reason refusal = refusal(staged);
+            if (refusal != null) {
+                refusals.add(refusal, staged.key());
+                continue;
+            }
+            int earlier = seen.put(staged.key(), position);
+            if (earlier < 0) {
+                decide(position, staged);
+            } else {
+                repeated.link(earlier, position);
             }
         }
-        return repeated;
     }
 
     /** Why the delta is refused whatever it says; null when it is not. */
@@ -117,7 +122,7 @@ final class UnitDecision {
         Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
         if (!delta.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
-            needs.add(new Need.Document(key, here));
+            needed.set(position);
         } else if (record == null && !isWanted(key, delta)) {
             unwanted.set(position);
         } else if (!delta.vv().isAtMost(here)) {
@@ -175,7 +180,6 @@ final class UnitDecision {
         final @Nullable Record record;
         final VersionVector here;
         final Document document;
-        final List<Integer> deltas = new ArrayList<>();
         final List<Integer> news = new ArrayList<>();
         /** What deltas speak of that do not fit. One that comes later may bring it all the same. */
         VersionVector missing = VersionVector.EMPTY;
@@ -189,32 +193,18 @@ final class UnitDecision {
         }
     }
 
-    /** Decides again, and this time in order, on everything that concerns these documents. */
-    private void walkRepeated(SortedSet<DocumentKey> repeated) {
-        TreeMap<DocumentKey, Course> courses = new TreeMap<>();
-        needs.removeIf(need -> repeated.contains(need.key()));
-        try (IncomingUnit.Deltas deltas = unit.open()) {
-            int position = 0;
-            for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-                if (repeated.contains(staged.key()) && refusal(staged) == null) {
-                    accepted.clear(position);
-                    behind.clear(position);
-                    absent.clear(position);
-                    unwanted.clear(position);
-                    Course course = courses.get(staged.key());
-                    if (course == null) {
-                        course = new Course(head.record(staged.key()));
-                        courses.put(staged.key(), course);
-                    }
-                    follow(course, staged, position);
-                }
-            }
+    /** Decides again, and this time on all deltas of the document in their order. */
+    private void decideTogether(int[] chain, IncomingUnit.Deltas deltas) {
+        List.of(needed, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
+        DocumentKey key = deltas.again(chain[0]).key();
+        Course course = new Course(head.record(key));
+        for (int position : chain) {
+            follow(course, deltas.again(position), position);
         }
-        courses.forEach(this::conclude);
+        conclude(key, course, chain);
     }
 
     private void follow(Course course, IncomingUnit.Staged staged, int position) {
-        course.deltas.add(position);
         Delta delta = staged.delta();
         course.last = delta.vv();
         boolean forgotten = unit.isForgottenUnseen(staged.key()) && !delta.complete();
@@ -227,9 +217,9 @@ final class UnitDecision {
         }
     }
 
-    private void conclude(DocumentKey key, Course course) {
+    private void conclude(DocumentKey key, Course course, int[] chain) {
         if (!course.missing.isAtMost(course.document.vv())) {
-            needs.add(new Need.Document(key, course.here));
+            needed.set(chain[0]);
             return;
         }
         boolean wanted = course.record != null
@@ -239,12 +229,12 @@ final class UnitDecision {
                     case SOME -> isSelected(key, course.document);
                 };
         if (wanted && course.news.isEmpty()) {
-            behind.set(course.deltas.getLast(), !course.here.isAtMost(course.last));
+            behind.set(chain[chain.length - 1], !course.here.isAtMost(course.last));
         } else if (wanted) {
             course.news.forEach(accepted::set);
             follow(key, course.here, course.document.vv());
         } else {
-            course.deltas.forEach(unwanted::set);
+            Arrays.stream(chain).forEach(unwanted::set);
         }
     }
 }

@@ -17,6 +17,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -165,8 +166,7 @@ final class Segment {
 
         private IncomingUnit.@Nullable Staged nextOfAll() {
             if (at < kept.size()) {
-                Kept entry = kept.get(at++);
-                return new IncomingUnit.Staged(entry.key(), DeltaCodec.decode(entry.delta()));
+                return again(at++);
             }
             if (spilled == 0) {
                 return null;
@@ -175,7 +175,23 @@ final class Segment {
                 snapshot = scratch.snapshot();
                 cursor = snapshot.scan(place(0), place(spilled), false);
             }
+            at++;
             return cursor.next() ? read(cursor.value()) : null;
+        }
+
+        /** Of the entry given last; those that were refused count too. */
+        int number() {
+            return at - 1;
+        }
+
+        /** An entry that this walk has reached. */
+        IncomingUnit.Staged again(int number) {
+            if (number < kept.size()) {
+                Kept entry = kept.get(number);
+                return new IncomingUnit.Staged(entry.key(), DeltaCodec.decode(entry.delta()));
+            }
+            byte[] value = snapshot == null ? null : snapshot.get(place(number - kept.size()));
+            return read(Objects.requireNonNull(value, "an entry that the walk has not reached"));
         }
 
         private IncomingUnit.Staged read(byte[] value) {

@@ -127,10 +127,17 @@ final class StagedUnit implements IncomingUnit {
         };
     }
 
+    /** Deltas that follow each other in a segment, where their numbers are their positions in the unit plus {@code shift}. */
+    private record Stretch(Segment.Walk segment, int shift) {}
+
     private final class Walk implements Deltas {
+        /** By the position at which each begins. */
+        private final TreeMap<Integer, Stretch> stretches = new TreeMap<>();
+
         private final List<Segment.Walk> opened = new ArrayList<>();
         private final boolean skipsHalf;
         private int at = -1;
+        private int given;
         private boolean skipped;
 
         private Walk(boolean skipsHalf) {
@@ -149,11 +156,26 @@ final class StagedUnit implements IncomingUnit {
                 } else {
                     skipped = skipsHalf && !skipped;
                     if (!skipped) {
+                        remember(opened.get(at));
                         return staged;
                     }
                 }
             }
             return null;
+        }
+
+        private void remember(Segment.Walk segment) {
+            Stretch stretch = new Stretch(segment, segment.number() - given);
+            if (given == 0 || !stretch.equals(stretches.lastEntry().getValue())) {
+                stretches.put(given, stretch);
+            }
+            given++;
+        }
+
+        @Override
+        public Staged again(int position) {
+            Stretch stretch = stretches.floorEntry(position).getValue();
+            return stretch.segment.again(position + stretch.shift);
         }
 
         @Override

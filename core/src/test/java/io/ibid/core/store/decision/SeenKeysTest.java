@@ -1,0 +1,26 @@
+package io.ibid.core.store.decision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class SeenKeysTest {
+
+    /** "Aa" and "BB" have the same hash code. */
+    @Test
+    void the_last_position_of_a_document_is_found_also_among_equal_hashes() {
+        List<DocumentKey> keys = new SplittableRandom(1)
+                .ints(3_000, 0, 1_000)
+                .mapToObj(n -> new DocumentKey(n % 2 == 0 ? "Aa" : "BB", DocumentId.of(Value.of(n / 2))))
+                .toList();
+        SeenKeys seen = new SeenKeys(keys::get);
+        for (int i = 0; i < keys.size(); i++) {
+            assertThat(seen.put(keys.get(i), i)).isEqualTo(keys.subList(0, i).lastIndexOf(keys.get(i)));
+        }
+    }
+}
