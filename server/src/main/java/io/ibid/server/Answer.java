@@ -1,6 +1,7 @@
 package io.ibid.server;
 
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What a request came to: a head, rows and a tail, sent one after the other. Whoever has it closes it. */
@@ -21,7 +22,8 @@ interface Answer extends AutoCloseable {
     @Nullable
     Spool rows();
 
-    byte[] tail(Format format);
+    /** The same pieces at each call. */
+    void tail(Format format, Consumer<byte[]> pieces);
 
     @Override
     default void close() {

@@ -5,6 +5,7 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ final class CborFormat implements Format {
     }
 
     @Override
-    public byte[] tail(Summary summary) {
+    public void tail(Summary summary, Consumer<byte[]> pieces) {
         ByteWriter out = new ByteWriter(128);
         Long commitId = summary.commitId();
         if (commitId != null && summary.type() == QueryType.MUTATION) {
@@ -58,9 +59,17 @@ final class CborFormat implements Format {
         if (commitId != null) {
             entry(out, "transactionId", Value.of(commitId));
         }
-        entry(out, "mutatedDocumentIds", new Value.Array(summary.mutatedIds()));
+        key(out, "mutatedDocumentIds");
+        prefix(out, ARRAY, summary.mutatedIds().size());
+        for (Value id : summary.mutatedIds()) {
+            Cbor.write(out, id);
+            if (out.size() >= PIECE_BYTES) {
+                pieces.accept(out.toByteArray());
+                out.clear();
+            }
+        }
         entry(out, "totalWarningsCount", Value.of(summary.totalWarnings()));
-        return out.toByteArray();
+        pieces.accept(out.toByteArray());
     }
 
     private static Value error(@Nullable Failure failure) {

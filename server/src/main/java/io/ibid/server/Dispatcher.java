@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Takes every request, finds out what it is for and sends what came of it. Runs in the connection's thread. */
 final class Dispatcher implements Handler {
@@ -99,7 +100,8 @@ final class Dispatcher implements Handler {
     private static void send(
             Answer answer, Format format, ClientWatch client, boolean isHead, ServerResponse response) {
         byte[] head = answer.head(format);
-        byte[] tail = answer.tail(format);
+        LongAdder tailBytes = new LongAdder();
+        answer.tail(format, piece -> tailBytes.add(piece.length));
         Spool rows = answer.rows();
         response.status(Status.create(answer.status()));
         response.header(HeaderNames.CONTENT_TYPE, format.mediaType());
@@ -107,7 +109,7 @@ final class Dispatcher implements Handler {
         if (client.hasBegun()) {
             response.header(HeaderValues.CONNECTION_CLOSE);
         }
-        response.contentLength(head.length + (rows == null ? 0 : rows.size()) + tail.length);
+        response.contentLength(head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum());
         if (isHead) {
             response.send();
             return;
@@ -117,10 +119,18 @@ final class Dispatcher implements Handler {
             if (rows != null) {
                 rows.sendTo(out);
             }
-            out.write(tail);
+            answer.tail(format, piece -> write(out, piece));
             out.flush();
         } catch (IOException | UncheckedIOException e) {
             throw new CloseConnectionException("the client closed the connection", e);
+        }
+    }
+
+    private static void write(OutputStream out, byte[] piece) {
+        try {
+            out.write(piece);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ibid.server;
 
 import io.ibid.core.value.Value;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** How bodies and answers are written. An answer is its head, its rows and its tail, one after the other. */
@@ -9,6 +10,8 @@ sealed interface Format permits JsonFormat, CborFormat {
 
     Format JSON = new JsonFormat();
     Format CBOR = new CborFormat();
+
+    int PIECE_BYTES = 64 << 10;
 
     String mediaType();
 
@@ -20,7 +23,8 @@ sealed interface Format permits JsonFormat, CborFormat {
 
     byte[] head(Summary summary);
 
-    byte[] tail(Summary summary);
+    /** In pieces of about {@link #PIECE_BYTES}, since it may name millions of ids. */
+    void tail(Summary summary, Consumer<byte[]> pieces);
 
     /** Encodes one row after the other, with what stands between them. */
     interface RowEncoder {

@@ -3,6 +3,7 @@ package io.ibid.server;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /** JSON: {@code {"transactionId":…,"commitId":…,"queryType":…,"items":[…],"mutatedDocumentIds":[…],"error":{…},"warnings":[…],…}}. */
 final class JsonFormat implements Format {
@@ -48,12 +49,16 @@ final class JsonFormat implements Format {
     }
 
     @Override
-    public byte[] tail(Summary summary) {
+    public void tail(Summary summary, Consumer<byte[]> pieces) {
         StringBuilder out = new StringBuilder(128).append("],\"mutatedDocumentIds\":[");
         String separator = "";
         for (Value id : summary.mutatedIds()) {
             Json.append(out.append(separator), id);
             separator = ",";
+            if (out.length() >= PIECE_BYTES) {
+                pieces.accept(utf8(out));
+                out.setLength(0);
+            }
         }
         out.append("],\"error\":{");
         Failure failure = summary.failure();
@@ -73,9 +78,9 @@ final class JsonFormat implements Format {
             out.append('}');
             separator = ",";
         }
-        return utf8(out.append("],\"totalWarningsCount\":")
+        pieces.accept(utf8(out.append("],\"totalWarningsCount\":")
                 .append(summary.totalWarnings())
-                .append('}'));
+                .append('}')));
     }
 
     private static byte[] utf8(StringBuilder text) {

@@ -6,6 +6,7 @@ import io.helidon.http.ServerResponseHeaders;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.DirectHandlers;
+import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other failure. */
@@ -39,17 +40,14 @@ final class PlainErrors implements DirectHandler {
             throw new CloseConnectionException("the client left in the middle of a header");
         }
         Summary summary = Summary.failed(QueryType.UNKNOWN, failure(status, message));
-        byte[] head = Format.JSON.head(summary);
-        byte[] tail = Format.JSON.tail(summary);
-        byte[] body = new byte[head.length + tail.length];
-        System.arraycopy(head, 0, body, 0, head.length);
-        System.arraycopy(tail, 0, body, head.length, tail.length);
+        ByteWriter body = new ByteWriter().bytes(Format.JSON.head(summary));
+        Format.JSON.tail(summary, body::bytes);
         return TransportResponse.builder()
                 .status(status)
                 .headers(headers)
                 .header(HeaderNames.CONTENT_TYPE, Format.JSON.mediaType())
                 .keepAlive(false)
-                .entity(body)
+                .entity(body.toByteArray())
                 .build();
     }
 

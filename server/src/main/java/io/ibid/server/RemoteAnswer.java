@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.remote.PeerAnswer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +98,8 @@ record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements 
     }
 
     @Override
-    public byte[] tail(Format format) {
+    public void tail(Format format, Consumer<byte[]> pieces) {
         Value.Struct error = failure == null ? Value.Struct.EMPTY : error(failure.code(), failure.description());
-        return utf8("],\"error\":" + Json.write(error) + "}");
+        pieces.accept(utf8("],\"error\":" + Json.write(error) + "}"));
     }
 }

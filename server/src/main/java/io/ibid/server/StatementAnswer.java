@@ -1,6 +1,7 @@
 package io.ibid.server;
 
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What a statement came to: its rows, encoded, and the rest. */
@@ -30,7 +31,7 @@ record StatementAnswer(Summary summary, @Nullable Spool rows) implements Answer 
     }
 
     @Override
-    public byte[] tail(Format format) {
-        return format.tail(summary);
+    public void tail(Format format, Consumer<byte[]> pieces) {
+        format.tail(summary, pieces);
     }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param items how many rows there are
  * @param commitId at which the statement ran or which it made; null when none did
+ * @param mutatedIds not copied: there may be millions, packed
  * @param warnings at most {@link #WARNINGS_MAX}
  */
 record Summary(
@@ -23,7 +24,6 @@ record Summary(
     static final int WARNINGS_MAX = 10;
 
     Summary {
-        mutatedIds = List.copyOf(mutatedIds);
         warnings = List.copyOf(warnings.subList(0, Math.min(WARNINGS_MAX, warnings.size())));
     }
 

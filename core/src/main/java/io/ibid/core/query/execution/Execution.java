@@ -157,7 +157,7 @@ public final class Execution {
         private final Program.Insert insert;
         private final Target target;
         private final Set<DocumentId> seen = new LinkedHashSet<>();
-        private final List<Value> written = new ArrayList<>();
+        private final WrittenIds written = new WrittenIds();
         private final List<Row> images = new ArrayList<>();
 
         Inserting(Program.Insert insert, Target target) {
@@ -203,7 +203,7 @@ public final class Execution {
     }
 
     public Result update(Program.Update update, Target target) {
-        List<Value> written = new ArrayList<>();
+        WrittenIds written = new WrittenIds();
         List<Row> images = new ArrayList<>();
         String collection = update.target().collection();
         Source source = target.source();
@@ -278,7 +278,7 @@ public final class Execution {
     }
 
     public Result remove(Program.Remove remove, Target target) {
-        List<Value> removed = new ArrayList<>();
+        WrittenIds removed = new WrittenIds();
         List<Row> images = new ArrayList<>();
         String collection = remove.target().collection();
         Source source = target.source();
@@ -308,9 +308,8 @@ public final class Execution {
         return row;
     }
 
-    private void keepId(List<Value> ids, DocumentId id) {
-        scope.memory().grow(8 + Sizes.of(id.value()), "The list of written ids", "narrow the WHERE clause");
-        ids.add(id.value());
+    private void keepId(WrittenIds ids, DocumentId id) {
+        scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
     }
 
     private void keepImage(List<Row> images, @Nullable Row image) {

@@ -21,7 +21,7 @@ final class FinishedResult implements Result {
     FinishedResult(StatementKind kind, List<ResultRow> rows, List<Value> mutatedIds, Warnings warnings) {
         this.kind = kind;
         this.rows = rows.iterator();
-        this.mutatedIds = List.copyOf(mutatedIds);
+        this.mutatedIds = mutatedIds;
         this.warnings = warnings.list();
         this.warningsTotal = warnings.total();
     }

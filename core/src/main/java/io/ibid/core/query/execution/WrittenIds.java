@@ -1,0 +1,80 @@
+package io.ibid.core.query.execution;
+
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ids that a statement has written. Its documents go to disk when they become many, so this list is what decides how many one DELETE can
+ * take. As values they need a hundred bytes each; so all but the last few are packed, each without the beginning that it shares with the one
+ * before. Filled by the statement, then read by any thread.
+ */
+final class WrittenIds extends AbstractList<Value> {
+    private static final int PER_BLOCK = 256;
+
+    private final List<byte[]> blocks = new ArrayList<>();
+    private final List<Value> latest = new ArrayList<>();
+    private volatile @Nullable Unpacked lastRead;
+
+    private record Unpacked(int block, List<Value> ids) {}
+
+    /** Gives by how many bytes what is packed has grown. */
+    int append(Value id) {
+        latest.add(id);
+        if (latest.size() < PER_BLOCK) {
+            return 0;
+        }
+        blocks.add(pack(latest));
+        latest.clear();
+        return blocks.getLast().length;
+    }
+
+    @Override
+    public int size() {
+        return blocks.size() * PER_BLOCK + latest.size();
+    }
+
+    @Override
+    public Value get(int index) {
+        int block = Objects.checkIndex(index, size()) / PER_BLOCK;
+        if (block == blocks.size()) {
+            return latest.get(index % PER_BLOCK);
+        }
+        Unpacked unpacked = lastRead;
+        if (unpacked == null || unpacked.block != block) {
+            unpacked = new Unpacked(block, unpack(blocks.get(block)));
+            lastRead = unpacked;
+        }
+        return unpacked.ids.get(index % PER_BLOCK);
+    }
+
+    private static byte[] pack(List<Value> ids) {
+        ByteWriter out = new ByteWriter();
+        byte[] before = {};
+        for (Value id : ids) {
+            byte[] bytes = Cbor.encode(id);
+            int shared = Math.max(0, Arrays.mismatch(before, bytes));
+            out.varint(shared).blob(Arrays.copyOfRange(bytes, shared, bytes.length));
+            before = bytes;
+        }
+        return out.toByteArray();
+    }
+
+    private static List<Value> unpack(byte[] block) {
+        List<Value> ids = new ArrayList<>(PER_BLOCK);
+        ByteReader in = new ByteReader(block);
+        ByteWriter id = new ByteWriter();
+        while (in.remaining() > 0) {
+            ids.add(Cbor.decode(
+                    id.truncate(in.varint(id.size())).bytes(in.blob()).toByteArray()));
+        }
+        return ids;
+    }
+}
