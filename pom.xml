@@ -57,6 +57,7 @@
     <!-- A JVM of the tests lives for a minute or two and meets new code all the time: up to half of its time went into the second compiler.
          Maven itself, and javac in it, does without for the same reason: see .mvn/jvm.config. -->
     <ibid.test.compilers>-XX:TieredStopAtLevel=1</ibid.test.compilers>
+    <ibid.test.heap>1g</ibid.test.heap>
     <ibid.unsafe/>
     <!-- Matters of taste in which this code has another one: Value.Float is a value of our data model, and so on. The last one crashes on an empty text. -->
     <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:OperatorPrecedence:OFF -Xep:DoNotCallSuggester:OFF -Xep:NonApiType:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF</errorprone.off>
@@ -163,7 +164,7 @@
           <reuseForks>true</reuseForks>
           <!-- The longest classes are those of processes and worlds; they come first, so that no JVM has to wait for the other one at the end. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
+          <argLine>-Xmx${ibid.test.heap} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
           <excludedGroups>${ibid.tags.excluded} | alone</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
@@ -241,6 +242,8 @@
       <properties>
         <ibid.tags.excluded>never</ibid.tags.excluded>
         <ibid.test.compilers>-XX:+TieredCompilation</ibid.test.compilers>
+        <!-- Fifty busy databases in one JVM hold 650 MB. -->
+        <ibid.test.heap>3g</ibid.test.heap>
       </properties>
     </profile>
     <profile>

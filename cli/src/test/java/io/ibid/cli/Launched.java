@@ -70,7 +70,9 @@ public final class Launched {
             }
         }
         command.addAll(List.of("-Xlog:disable", "-Xlog:all=error:stderr", "-Xlog:cds=off:stderr", archive));
-        command.add("-XX:TieredStopAtLevel=1"); // most live for seconds: a second compiler never pays
+        if (!Boolean.getBoolean("ibid.long")) {
+            command.add("-XX:TieredStopAtLevel=1"); // most live for seconds: a second compiler never pays
+        }
         return command;
     }
 

@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -22,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Statements that write more than one batch, and more than fits into memory, in a server with a heap of 256 MiB. */
 class LargeChangeTest {
-    private static final int DELETED = Boolean.getBoolean("ibid.long") ? 1_000_000 : 300_000;
+    private static final int DELETED = 1_000_000;
+    private static final int DOWNLOADED = 150_000;
+    private static final long MOST_OF_THE_DOWNLOAD_BYTES = 260_000_000;
     private static final int UPDATED = 12_000;
     private static final String UPDATE = "UPDATE c SET n = n + 1";
     private static final int DOCUMENTS_PER_STATEMENT = 2_000;
@@ -48,14 +53,14 @@ class LargeChangeTest {
                 Child.API_KEY);
     }
 
-    private static void insert(Endpoint endpoint, int documents, String text) throws IOException {
+    private static void insert(Endpoint endpoint, int documents, Supplier<String> text) throws IOException {
         for (int from = 0; from < documents; from += DOCUMENTS_PER_STATEMENT) {
             List<Value> rows = new ArrayList<>();
             for (int i = from; i < Math.min(documents, from + DOCUMENTS_PER_STATEMENT); i++) {
                 rows.add(Value.Struct.builder()
                         .put("_id", Value.of("document-" + i))
                         .put("n", Value.of(0))
-                        .put("text", Value.of(text))
+                        .put("text", Value.of(text.get()))
                         .build());
             }
             Endpoint.Reply reply = endpoint.execute(
@@ -63,6 +68,13 @@ class LargeChangeTest {
                     Value.Struct.builder().put("rows", new Value.Array(rows)).build());
             assertThat(reply.status()).as(reply.body()).isEqualTo(200);
         }
+    }
+
+    /** 2,000 characters that cannot be compressed. */
+    private static String noise() {
+        byte[] bytes = new byte[1_500];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     private void check() throws IOException, InterruptedException {
@@ -74,10 +86,9 @@ class LargeChangeTest {
     @Test
     @Tag("long")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void a_delete_without_limit_of_hundreds_of_thousands_of_documents_works_in_256_mib(TestReporter reporter)
-            throws Exception {
+    void a_delete_without_limit_of_a_million_documents_works_in_256_mib(TestReporter reporter) throws Exception {
         try (Child server = serve(Map.of())) {
-            insert(server.http(), DELETED, "some text that makes the document a little longer than its id");
+            insert(server.http(), DELETED, () -> "some text that makes the document a little longer than its id");
             long beganNs = System.nanoTime();
             Endpoint.Reply deleted = server.http().require("DELETE FROM c");
             long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
@@ -97,6 +108,33 @@ class LargeChangeTest {
         check();
     }
 
+    /** The unit then names most of its documents twice. */
+    @Test
+    @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void a_download_larger_than_memory_during_which_everything_changes_arrives_in_256_mib() throws Exception {
+        try (Pair pair = new Pair(folder)) {
+            Endpoint server = pair.server().http();
+            Endpoint peer = pair.peer().http();
+            insert(server, DOWNLOADED, LargeChangeTest::noise);
+            peer.require("ALTER SYSTEM SET initial_sync = 'STRICT'");
+            peer.require("INSERT INTO system:sync_subscriptions DOCUMENTS ({'query': 'SELECT * FROM c'})");
+            while (pair.cable().bytes() < MOST_OF_THE_DOWNLOAD_BYTES) {
+                Thread.sleep(1);
+            }
+            pair.cable().cut();
+            server.require(UPDATE);
+            assertThat(peer.require("SELECT _id FROM c LIMIT 1").items()).isEmpty();
+            pair.cable().mend();
+            pair.await(peer, "SELECT _id FROM c LIMIT 1");
+            assertThat(peer.require("SELECT count(*) AS n FROM c WHERE n = 1")
+                            .items()
+                            .getFirst()
+                            .get("n"))
+                    .isEqualTo(Value.of(DOWNLOADED));
+        }
+    }
+
     /** What a killed process has left on its disk. */
     private enum Left {
         NOTHING,
@@ -109,7 +147,7 @@ class LargeChangeTest {
     void kill_9_within_a_change_in_parts_leaves_all_of_it_or_nothing() throws Exception {
         Map<String, String> small = Map.of("DITTO_UNIT_BYTES_MAX", "1048576");
         try (Child server = serve(small)) {
-            insert(server.http(), UPDATED, "x".repeat(1_000));
+            insert(server.http(), UPDATED, () -> "x".repeat(1_000));
         }
         long value = 0;
         int halves = 0;
