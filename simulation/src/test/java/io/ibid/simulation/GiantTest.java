@@ -2,16 +2,18 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.store.change.Change;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is kept. */
 class GiantTest extends SessionScene {
     private static final int DEVICES = 5;
 
-    @Test
-    void a_document_that_is_too_large_to_be_sent_holds_up_nothing_else_and_comes_when_it_has_shrunk() {
+    @BeforeEach
+    void let_a_document_grow() {
         server = lab.peer(true);
         lab.start(server, List.of());
         lab.write(server, t -> Lab.insert(t, "cars", "giant", "x", 1));
@@ -37,6 +39,29 @@ class GiantTest extends SessionScene {
 
         device = lab.peer(false);
         lab.start(device, List.of(server), CARS);
+    }
+
+    @Test
+    void the_partner_is_led_past_it_only_when_a_crash_cannot_make_the_supplier_forget_that() {
+        lab.sent.clear();
+        for (int i = 0; i < 2_000; i++) { // they keep the note waiting
+            Lab.process(server).database().submit(head -> Change.NOTHING, ignored -> {});
+        }
+        while (lab.sent.stream()
+                .noneMatch(frame ->
+                        frame.from().equals(device.address()) && frame.labels().contains("ACK"))) {
+            lab.run(1);
+        }
+        server.die(false);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "other", "x", 2));
+        lab.run(20_000);
+        assertThat(Lab.field(device, "cars", "other", "x")).isEqualTo("2");
+        assertThat(confirmed()).isZero();
+    }
+
+    @Test
+    void a_document_that_is_too_large_to_be_sent_holds_up_nothing_else_and_comes_when_it_has_shrunk() {
         lab.write(server, t -> Lab.insert(t, "cars", "other", "x", 2));
         lab.run(2_000);
         assertThat(Lab.field(device, "cars", "other", "x")).isEqualTo("2");

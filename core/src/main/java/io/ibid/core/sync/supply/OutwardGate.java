@@ -2,6 +2,7 @@ package io.ibid.core.sync.supply;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.partner.Partner;
@@ -15,11 +16,15 @@ final class OutwardGate {
     private final Partner partner;
     private final SupplyTally tally;
     private final boolean ignoresScopes;
+    private final Runnable onNoted;
+    private int notesUnwritten;
 
-    OutwardGate(DirectionHost host, Partner partner, SupplyTally tally) {
+    /** @param onNoted what waited because of {@link #isNoting} may go on */
+    OutwardGate(DirectionHost host, Partner partner, SupplyTally tally, Runnable onNoted) {
         this.host = host;
         this.partner = partner;
         this.tally = tally;
+        this.onNoted = onNoted;
         this.ignoresScopes = host.ablation().has(Ablation.Switch.NOSCOPE);
     }
 
@@ -48,6 +53,16 @@ final class OutwardGate {
     /** Nobody could read the document's entry: it waits until a write makes it smaller, and nothing else waits with it. */
     void tooLarge(DocumentKey key, long commit) {
         host.tooLarge(partner, key, commit);
+        notesUnwritten++;
+        host.writer().submit(head -> Change.NOTHING, afterTheNote -> {
+            notesUnwritten--;
+            onNoted.run();
+        });
+    }
+
+    /** Whether a crash would make us forget that a document was left out: so long the partner must not be led past it. */
+    boolean isNoting() {
+        return notesUnwritten > 0;
     }
 
     /** Whether the partner may as much as be asked about the document. */

@@ -59,10 +59,10 @@ final class SupplyLane {
      */
     boolean advance(Published snapshot) {
         isDrained = !stream.isFull() && cursor.gather(snapshot, stream) && !stream.isFull();
-        while (stream.isFull() && stream.hasCredit()) {
+        while (stream.isFull() && stream.maySend()) {
             stream.send(snapshot);
         }
-        return !isDrained && stream.hasCredit() && !suspects.isFull();
+        return !isDrained && stream.maySend() && !suspects.isFull();
     }
 
     /** Everything behind this commit is looked at again. */

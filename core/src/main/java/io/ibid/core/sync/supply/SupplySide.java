@@ -52,7 +52,7 @@ public final class SupplySide {
         this.queries = new PartnerQueries(host.supplies().queries());
         this.echoes = new EchoQueue(host.writer(), partner.storeId());
         Ablation ablation = host.ablation();
-        OutwardGate gate = new OutwardGate(host, partner, tally);
+        OutwardGate gate = new OutwardGate(host, partner, tally, this::wake);
         this.lanes = new SupplyLanes(
                 partner.storeId(),
                 host.supplies().fresh(),

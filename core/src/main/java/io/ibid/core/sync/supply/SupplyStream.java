@@ -83,8 +83,8 @@ final class SupplyStream implements ChangeCursor.Sink {
         return isLazy;
     }
 
-    boolean hasCredit() {
-        return creditLeft() > 0;
+    boolean maySend() {
+        return creditLeft() > 0 && !gate.isNoting();
     }
 
     private long creditLeft() {
@@ -164,12 +164,12 @@ final class SupplyStream implements ChangeCursor.Sink {
                 new Message.Chunk(number, sequence(), snapshot.commitId(), newTags.get(), length, List.of(), reached));
     }
 
-    /** Sends all that is left; false when the credit does not suffice. */
+    /** Sends all that is left; false when that has to wait, mostly for credit. */
     boolean flush(Published snapshot) {
-        while (!isEmpty() && hasCredit()) {
+        while (!isEmpty() && maySend()) {
             send(snapshot);
         }
-        return isEmpty();
+        return isEmpty() && !gate.isNoting();
     }
 
     /** What was sent so far is closed by a CUT. */
