@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.cli.processes.Chain.Role;
 import io.ibid.core.value.Value;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,6 +177,33 @@ class FaultsTest {
                 assertThat(ids(again)).containsAll(acknowledged);
                 team.awaitCount(server, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
                 assertThat(again.terminate(Duration.ofSeconds(20))).isZero();
+            }
+        }
+    }
+
+    @Test
+    void a_folder_that_is_put_back_from_an_old_copy_gets_again_what_it_once_wrote_and_is_heard() throws Exception {
+        try (Team team = new Team(folder)) {
+            Child server = team.server("server");
+            String[] syncing = {"--connect", server.peerAddress(), "--subscribe", "SELECT * FROM " + THINGS};
+            Child peer = team.peer("peer", syncing);
+            peer.http().require(insert("thing"));
+            peer.kill();
+            StoreFiles.copy(team.data("peer"), folder.resolve("backup"));
+
+            peer = team.peer("peer", syncing);
+            peer.http().require("UPDATE things SET forgotten = true");
+            team.awaitCount(server, "SELECT _id FROM things WHERE forgotten", 1);
+            peer.kill();
+            Files.move(team.data("peer"), folder.resolve("lost"));
+            Files.move(folder.resolve("backup"), team.data("peer"));
+
+            server.freeze(); // the peer writes before it hears what it has forgotten
+            peer = team.peer("peer", syncing);
+            peer.http().require("UPDATE things SET restored = true");
+            server.thaw();
+            for (Child member : List.of(server, peer)) {
+                team.awaitCount(member, "SELECT _id FROM things WHERE forgotten AND restored", 1);
             }
         }
     }

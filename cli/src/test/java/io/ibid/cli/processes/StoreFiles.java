@@ -39,6 +39,14 @@ final class StoreFiles {
         }
     }
 
+    static void copy(Path data, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(data.relativize(file)));
+            }
+        }
+    }
+
     /** Flips one bit in the middle of the place where the file holds these characters. */
     static void flipBit(Path file, String where) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);

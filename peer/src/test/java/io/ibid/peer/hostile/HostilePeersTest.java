@@ -3,10 +3,14 @@ package io.ibid.peer.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.FaultCode;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** Whatever a partner does, the peer keeps what is right, serves others, and says whom it cut and why. */
 @Timeout(180)
@@ -172,6 +177,27 @@ class HostilePeersTest {
         await(() -> rows(honest, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"one\"}")));
         execute(honest, "UPDATE c SET v = 'settled' WHERE _id = 'twice'");
         await(() -> rows(victim, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"settled\"}")));
+    }
+
+    @Test
+    void another_value_under_a_known_dot_that_comes_with_news_is_named_in_the_log() throws Exception {
+        Logger log = (Logger) LoggerFactory.getLogger(Apply.class);
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        warnings.start();
+        log.addAppender(warnings);
+        try (HostilePartner partner = hostile(6).open()) {
+            long hlc = now();
+            Delta lie = HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("other"));
+            VersionVector newer = lie.vv().join(VersionVector.of(HostilePartner.actor(2), hlc));
+            DocumentKey key = HostilePartner.document("twice");
+            partner.entry(key, HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("one")));
+            partner.entry(key, new Delta(newer, lie.reap(), lie.epochs(), lie.slots(), false, lie.floor(), null));
+            partner.cut(1);
+            partner.await(Message.Ack.class);
+        } finally {
+            log.detachAppender(warnings);
+        }
+        assertThat(warnings.list.getFirst().getFormattedMessage()).contains("twice", new StoreId(6, 6).toString());
     }
 
     @Test

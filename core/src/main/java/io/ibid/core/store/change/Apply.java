@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.MergeOutcome;
+import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Image;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The second half of every change of state: a pure function of the change, the number of its commit and the state before. It
@@ -33,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance per change; confined to the holder of the writer turn.
  */
 public final class Apply {
+    private static final Logger log = Logs.of(Apply.class);
+
     /** Of a unit, which may be of any size, so many touched documents are remembered; more are read back from the change index. */
     private static final int UNIT_TOUCHED_MAX = 64;
 
@@ -47,6 +51,7 @@ public final class Apply {
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> echoes = new ArrayList<>();
     private boolean evicts;
+    private boolean hasWarned;
     /** Whether a unit has touched more than is remembered. */
     private boolean isUnitForgotten;
 
@@ -275,6 +280,14 @@ public final class Apply {
         MergeOutcome outcome = document.merge(delta, commit, base.ablation());
         if (outcome.receiverKnewMore()) {
             owe(staged.key());
+        }
+        if (outcome.equivocations() > 0 && !hasWarned) {
+            hasWarned = true;
+            log.warn(
+                    "store {} has other values than this one for the same write of document {} in {}: one of them was forged or damaged",
+                    base.names().stores.name(supplier),
+                    staged.key().id(),
+                    staged.key().collection());
         }
         int origin = document.vv().equals(delta.vv()) ? supplier : 0;
         return new Held(held.record(), document, held.changed() || outcome.changed(), origin);
