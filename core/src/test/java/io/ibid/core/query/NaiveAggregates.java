@@ -53,7 +53,7 @@ final class NaiveAggregates {
         int half = sorted.size() / 2;
         return switch (kind) {
             case SUM -> sum(sorted);
-            case AVG -> mean(sorted);
+            case AVG -> Value.of(number(sum(sorted)) / sorted.size());
             case MEDIAN ->
                 sorted.size() % 2 == 1
                         ? shown(sorted, sorted.get(half))

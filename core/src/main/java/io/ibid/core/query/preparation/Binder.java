@@ -168,7 +168,8 @@ public final class Binder {
             }
         }
         Expression projected = projectionAliases.get(head);
-        if (projected != null) {
+        // In SUM(price) AS price … ORDER BY SUM(price) only the field can be meant.
+        if (projected != null && (aggregateFreePlace == null || !Grouping.isAggregate(projected))) {
             return members(projected, names);
         }
         for (Term term : terms) {
