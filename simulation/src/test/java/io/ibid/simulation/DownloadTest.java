@@ -97,6 +97,21 @@ class DownloadTest extends SessionScene {
     }
 
     @Test
+    void a_download_that_is_shown_in_part_is_not_completed_by_somebody_else_until_its_server_is_given_up() {
+        lab = Lab.showing(1_000_000);
+        serverWithBikes();
+        SimulatedPeer friend = lab.peer(false);
+        lab.start(device, List.of(server), BIKES);
+        lab.run(1_000);
+        server.die(false);
+        lab.start(friend, List.of(device));
+        lab.run(30_000);
+        assertThat(state(BIKES)).isEqualTo("syncing");
+        lab.run(45_000);
+        assertThat(state(BIKES)).isEqualTo("complete");
+    }
+
+    @Test
     void a_long_download_may_be_shown_as_it_comes() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();

@@ -56,9 +56,11 @@ class WorldTest {
      * <p>4273: a session on a half-open link ended after the next one had begun, and left a download in scratch for which nobody came.
      *
      * <p>111915: a session was asked what is held while the last unit of the one before was on its way to the disk; see {@link SlowDiskTest}.
+     *
+     * <p>546: a subscription was called complete because the server whose download was shown in part was no longer connected.
      */
     @ParameterizedTest
-    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273, 111_915})
+    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273, 111_915, 546})
     void what_once_went_wrong_stays_mended(long seed) {
         run(seed, seed);
     }

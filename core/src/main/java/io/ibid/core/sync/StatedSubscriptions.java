@@ -63,7 +63,7 @@ final class StatedSubscriptions implements SystemCollection {
         }
         stated.forEach((id, query) -> {
             if (!shown.contains(id)) {
-                rows.add(new SubscriptionStatus(query, List.of()).row());
+                rows.add(new SubscriptionStatus(query, List.of(), false).row());
             }
         });
         return rows;

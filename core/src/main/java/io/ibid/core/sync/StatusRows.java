@@ -2,6 +2,7 @@ package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.direction.Preview;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.receive.ReceiveSide;
 import io.ibid.core.sync.session.Session;
@@ -54,7 +55,7 @@ record StatusRows(
      *
      * @param isRunning whether sync was started
      */
-    record Input(boolean isRunning, List<Session> sessions, List<SubscriptionQuery> wanted) {}
+    record Input(boolean isRunning, List<Session> sessions, List<SubscriptionQuery> wanted, Preview preview) {}
 
     static StatusRows of(List<Partners.Known> partners, Input input) {
         SortedMap<PeerKey, Session> connected = new TreeMap<>();
@@ -80,7 +81,7 @@ record StatusRows(
             peers.add(PeerStatus.of(known, session, status));
         }
         List<SubscriptionStatus> subscriptions = new ArrayList<>();
-        input.wanted().forEach(query -> subscriptions.add(SubscriptionStatus.of(query, connected)));
+        input.wanted().forEach(query -> subscriptions.add(SubscriptionStatus.of(query, connected, input.preview())));
         return new StatusRows(
                 List.copyOf(info),
                 List.copyOf(peers),

@@ -2,6 +2,8 @@ package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.direction.Preview;
+import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.receive.ReceiveSide;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.value.Value;
@@ -10,7 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /** One row of {@code system:sync_subscriptions}, as it was at one moment. Immutable; any thread. */
-record SubscriptionStatus(SubscriptionQuery query, List<Supplier> suppliers) {
+record SubscriptionStatus(SubscriptionQuery query, List<Supplier> suppliers, boolean isShownInPart) {
 
     /** @param commit its own, up to which all that the query selects has come from it; negative before that */
     record Supplier(PeerKey key, long commit) {
@@ -19,13 +21,13 @@ record SubscriptionStatus(SubscriptionQuery query, List<Supplier> suppliers) {
         }
     }
 
-    static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> connected) {
+    static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> connected, Preview preview) {
         List<Supplier> suppliers = new ArrayList<>();
         connected.forEach((key, session) -> {
             ReceiveSide receive = session.receive();
             suppliers.add(new Supplier(key, receive == null ? -1 : receive.completeUpTo(query)));
         });
-        return new SubscriptionStatus(query, List.copyOf(suppliers));
+        return new SubscriptionStatus(query, List.copyOf(suppliers), preview.shows(QueryKey.of(query)));
     }
 
     Value.Struct row() {
@@ -38,7 +40,7 @@ record SubscriptionStatus(SubscriptionQuery query, List<Supplier> suppliers) {
                             .put("commit", Value.of(Math.max(supplier.commit, 0)))
                             .build());
         }
-        boolean isComplete = suppliers.stream().allMatch(Supplier::isComplete);
+        boolean isComplete = !isShownInPart && suppliers.stream().allMatch(Supplier::isComplete);
         return Value.Struct.builder()
                 .put("_id", Value.of(query.name()))
                 .put("query", Value.of(query.canonicalText()))

@@ -95,8 +95,7 @@ public final class SyncEngine {
         this.diallings = new Diallings(env, this::connected);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
-            Runnable wake = () -> List.copyOf(sessions).forEach(Session::previewEnded);
-            this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), wake);
+            this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
             this.partners = new Partners(env, published, now.acknowledgements(), this::rowsInput, writer);
         }
         this.renewals = new Renewals(env.clock(), writer, () -> {
@@ -240,7 +239,12 @@ public final class SyncEngine {
     }
 
     private StatusRows.Input rowsInput() {
-        return new StatusRows.Input(running, List.copyOf(sessions), subscriptions.wanted());
+        return new StatusRows.Input(running, List.copyOf(sessions), subscriptions.wanted(), downloads.preview());
+    }
+
+    private void previewEnded() {
+        List.copyOf(sessions).forEach(Session::previewEnded);
+        partners.changed();
     }
 
     /** The sessions' view of the engine. */

@@ -19,7 +19,7 @@ public final class Preview {
 
     private final Timers timers;
     private final Runnable onEnd;
-    private final SortedSet<String> collections = new TreeSet<>();
+    private final SortedSet<QueryKey> shown = new TreeSet<>();
     private @Nullable StoreId supplier;
     private Timers.@Nullable Timer patience;
 
@@ -34,10 +34,10 @@ public final class Preview {
         return supplier == null || supplier.equals(who);
     }
 
-    /** Documents of these collections are shown from now on, or again in a new session. */
+    /** Documents of these queries are shown from now on, or again in a new session. */
     public void begin(StoreId who, Collection<QueryKey> queries) {
         supplier = who;
-        queries.forEach(query -> collections.add(query.collection()));
+        shown.addAll(queries);
         met(who);
     }
 
@@ -61,15 +61,20 @@ public final class Preview {
         if (who.equals(supplier)) {
             met(who);
             supplier = null;
-            collections.clear();
+            shown.clear();
             onEnd.run();
         }
+    }
+
+    /** Whether what the query selects may be out of order, even if somebody else has brought all that he has. */
+    public boolean shows(QueryKey query) {
+        return shown.contains(query);
     }
 
     /** Whether a partner has to wait for the end. */
     public boolean withholdsFrom(StoreId partner, Predicate<String> interest) {
         return supplier != null
                 && !supplier.equals(partner)
-                && collections.stream().anyMatch(interest);
+                && shown.stream().map(QueryKey::collection).anyMatch(interest);
     }
 }
