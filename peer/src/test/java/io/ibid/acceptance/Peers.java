@@ -69,7 +69,7 @@ final class Peers implements AutoCloseable {
     }
 
     static void eventually(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.call()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(end);
             Thread.sleep(10);

@@ -226,6 +226,9 @@ sealed interface NaiveCondition {
         if (a instanceof List<?> x && b instanceof List<?> y) {
             return plain(x).equals(plain(y)) ? 0 : 1;
         }
+        if (a instanceof Map<?, ?> x && b instanceof Map<?, ?> y) {
+            return x.equals(y) ? 0 : 1;
+        }
         return null;
     }
 

@@ -85,6 +85,7 @@ class LargeChangeTest {
 
     @Test
     @Tag("long")
+    @Tag("alone") // a request has 30 seconds
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void a_delete_without_limit_of_a_million_documents_works_in_256_mib(TestReporter reporter) throws Exception {
         try (Child server = serve(Map.of())) {
@@ -111,6 +112,7 @@ class LargeChangeTest {
     /** The unit then names most of its documents twice. */
     @Test
     @Tag("long")
+    @Tag("alone") // a request has 30 seconds
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void a_download_larger_than_memory_during_which_everything_changes_arrives_in_256_mib() throws Exception {
         try (Pair pair = new Pair(folder)) {

@@ -42,7 +42,9 @@ final class NaiveSelect {
     /** Answers over the documents of the collection, or over the joined rows. */
     Answers answer(List<Value.Struct> documents) {
         List<Group> groups = new ArrayList<>();
-        for (Value.Struct document : hinted(documents)) {
+        // With LIMIT 0 no row is read, so none can be the reason for an error.
+        List<Value.Struct> read = bound(select.range().limit(), 1) == 0 ? List.of() : documents;
+        for (Value.Struct document : hinted(read)) {
             Group alone = new Group(List.of(document), Map.of());
             if (select.where() == null || NaiveOperators.isTrue(value(alone, select.where()))) {
                 groups.add(alone);

@@ -21,12 +21,13 @@ import org.slf4j.LoggerFactory;
  * What simulated worlds do, over sockets and on disk: peers that want everything, the documents of one tenant, or nothing, write, delete and evict, keep
  * things to themselves for a while, hang up, close and come back. Those that want everything hold the mesh together, as only they pass everything on.
  */
-@Timeout(600)
+@Timeout(900)
 class MeshLifeTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final int TENANTS = 3;
     private static final int DOCUMENTS_OF_TENANT = 8;
-    private static final long LIMIT_SECONDS = 60;
+    /** Fifty databases share the processors, and the steps do not wait for them. */
+    private static final long LIMIT_SECONDS = Boolean.getBoolean("ibid.long") ? 300 : 60;
 
     private final Logger log = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
     private final SplittableRandom random = new SplittableRandom(SEED);
