@@ -138,7 +138,11 @@ final class NaiveDocument {
 
     void add(List<String> path, FieldType type, Value amount, long time) {
         Value before = at(path).values.getOrDefault(type, Value.of(0));
-        set(path, type, arithmetic("+", before, amount, false), time);
+        if (type == FieldType.COUNTER && before instanceof Value.Int(long a) && amount instanceof Value.Int(long b)) {
+            set(path, type, Value.of(a + b), time); // wraps around
+        } else {
+            set(path, type, arithmetic("+", before, amount, false), time);
+        }
     }
 
     /** The difference to what is there is added, so that a float makes a float. */
