@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.direction.QueryTable;
 import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.Message;
@@ -11,13 +12,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers that our queries have in one session, and which revisions of the set held them. Loop only. */
 final class OwnQueries {
     private final boolean takesEverything;
-    /** Those of the current revision, and of earlier ones that a CUT to come may speak of. */
-    private final SortedMap<Long, Own> byId = new TreeMap<>();
+    /** Those of the current revision, and of earlier ones that a CUT to come may speak of; in the order of their numbers. */
+    private List<Own> all = List.of();
 
     private long revision;
     private long lastId;
@@ -98,7 +100,9 @@ final class OwnQueries {
     private Message.Query add(QueryKey key, @Nullable SubscriptionQuery query, long from, @Nullable ResumeToken token) {
         long id = key.isEverything() ? Message.Query.EVERYTHING : ++lastId;
         ResumeToken.Mark mark = token == null ? null : token.parked().get(key);
-        byId.put(id, new Own(id, key, query, from, mark != null));
+        List<Own> more = new ArrayList<>(all);
+        more.add(key.isEverything() ? 0 : more.size(), new Own(id, key, query, from, mark != null));
+        all = List.copyOf(more);
         return new Message.Query(
                 id,
                 key.text(),
@@ -107,7 +111,7 @@ final class OwnQueries {
     }
 
     private List<Own> wanted() {
-        return byId.values().stream().filter(Own::isWanted).toList();
+        return all.stream().filter(Own::isWanted).toList();
     }
 
     /** The numbers of those of the queries that are wanted. */
@@ -125,8 +129,12 @@ final class OwnQueries {
         return keys;
     }
 
+    private @Nullable Own find(long id) {
+        return QueryTable.find(all, own -> own.id, id);
+    }
+
     private Own own(long id) {
-        Own own = byId.get(id);
+        Own own = find(id);
         if (own == null) {
             throw new AssertionError("no query " + id);
         }
@@ -135,7 +143,7 @@ final class OwnQueries {
 
     /** Whether the number is of a query that is wanted. */
     boolean has(long id) {
-        Own own = byId.get(id);
+        Own own = find(id);
         return own != null && own.isWanted();
     }
 
@@ -146,7 +154,7 @@ final class OwnQueries {
 
     /** Whether it was complete once, before it was cancelled and wanted again. */
     boolean wasParked(long id) {
-        Own own = byId.get(id);
+        Own own = find(id);
         return own != null && own.wasParked;
     }
 
@@ -163,7 +171,7 @@ final class OwnQueries {
      */
     SortedSet<QueryKey> of(long someRevision, SortedSet<Long> but) {
         SortedSet<QueryKey> keys = new TreeSet<>();
-        byId.values().stream()
+        all.stream()
                 .filter(own -> own.isIn(someRevision) && !but.contains(own.id))
                 .forEach(own -> keys.add(own.key));
         return keys;
@@ -172,7 +180,7 @@ final class OwnQueries {
     /** Our queries on a collection that a CUT to come may speak of, removed ones included. */
     List<SubscriptionQuery> on(String collection) {
         List<SubscriptionQuery> queries = new ArrayList<>();
-        for (Own own : byId.values()) {
+        for (Own own : all) {
             if (own.query != null && own.query.collection().equals(collection)) {
                 queries.add(own.query);
             }
@@ -182,6 +190,6 @@ final class OwnQueries {
 
     /** The supplier will not name an older one again. */
     void forgetRevisionsBefore(long someRevision) {
-        byId.values().removeIf(own -> own.until <= someRevision);
+        all = all.stream().filter(own -> own.until > someRevision).collect(Collectors.toUnmodifiableList());
     }
 }

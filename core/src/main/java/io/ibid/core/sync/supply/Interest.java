@@ -2,6 +2,7 @@ package io.ibid.core.sync.supply;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.direction.QueryTable;
 import io.ibid.core.sync.direction.Selection;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,7 +88,7 @@ final class Interest {
     }
 
     private @Nullable WantedQuery find(long id) {
-        return queries.stream().filter(wanted -> wanted.id == id).findFirst().orElse(null);
+        return QueryTable.find(queries, wanted -> wanted.id, id);
     }
 
     boolean has(long id) {

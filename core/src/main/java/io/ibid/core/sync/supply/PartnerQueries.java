@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.direction.AskedQueries;
+import io.ibid.core.sync.direction.QueryTable;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.RoutingFields;
 import io.ibid.core.sync.wire.FaultCode;
@@ -22,7 +23,9 @@ final class PartnerQueries {
     private static final int QUERIES_MAX = 4096;
 
     private final AskedQueries known;
-    private final SortedMap<Long, WantedQuery> byId = new TreeMap<>();
+    /** In the order of their numbers. */
+    private List<WantedQuery> all = List.of();
+
     private long revision;
 
     PartnerQueries(AskedQueries known) {
@@ -35,7 +38,7 @@ final class PartnerQueries {
     }
 
     boolean isEmpty() {
-        return byId.isEmpty();
+        return all.isEmpty();
     }
 
     /** The partner changes what it wants. Gives what is new. */
@@ -45,6 +48,8 @@ final class PartnerQueries {
             throw new ProtocolException("SUBS of revision " + subs.revision() + " after " + revision);
         }
         revision = subs.revision();
+        SortedMap<Long, WantedQuery> byId = new TreeMap<>();
+        all.forEach(wanted -> byId.put(wanted.id, wanted));
         for (long id : subs.removed()) {
             if (byId.remove(id) == null) {
                 throw new ProtocolException("SUBS removes the unknown query " + id);
@@ -69,6 +74,7 @@ final class PartnerQueries {
             }
             added.add(wanted);
         }
+        all = List.copyOf(byId.values());
         return added;
     }
 
@@ -107,13 +113,13 @@ final class PartnerQueries {
 
     @Nullable
     WantedQuery find(long id) {
-        return byId.get(id);
+        return QueryTable.find(all, wanted -> wanted.id, id);
     }
 
     /** The first one of which the partner has said what it has, and that is not looked up yet. */
     @Nullable
     WantedQuery opened() {
-        for (WantedQuery wanted : byId.values()) {
+        for (WantedQuery wanted : all) {
             if (wanted.opened != null) {
                 return wanted;
             }
@@ -123,14 +129,14 @@ final class PartnerQueries {
 
     /** Whether the partner has all that the query selects. */
     boolean isComplete(long id) {
-        WantedQuery wanted = byId.get(id);
+        WantedQuery wanted = find(id);
         return wanted != null && wanted.isComplete;
     }
 
     /** What the partner calls by this number; null: everything. */
     @Nullable
     SubscriptionQuery query(long id) {
-        WantedQuery wanted = byId.get(id);
+        WantedQuery wanted = find(id);
         if (wanted == null) {
             throw new AssertionError("no query " + id);
         }
