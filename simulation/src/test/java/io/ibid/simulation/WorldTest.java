@@ -58,9 +58,11 @@ class WorldTest {
      * <p>111915: a session was asked what is held while the last unit of the one before was on its way to the disk; see {@link SlowDiskTest}.
      *
      * <p>546: a subscription was called complete because the server whose download was shown in part was no longer connected.
+     *
+     * <p>204141: a download broke off while one of its queries was still being compared, and went on behind that query's documents.
      */
     @ParameterizedTest
-    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273, 111_915, 546})
+    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273, 111_915, 546, 204_141})
     void what_once_went_wrong_stays_mended(long seed) {
         run(seed, seed);
     }

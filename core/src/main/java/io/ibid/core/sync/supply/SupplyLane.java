@@ -59,6 +59,10 @@ final class SupplyLane {
      */
     boolean advance(Published snapshot) {
         isDrained = !stream.isFull() && cursor.gather(snapshot, stream) && !stream.isFull();
+        if (interest.isReconciling()) {
+            // The cursor has passed over that query's documents: a session that went on from here would never get them.
+            stream.forgetMarks();
+        }
         while (stream.isFull() && stream.maySend()) {
             stream.send(snapshot);
         }
