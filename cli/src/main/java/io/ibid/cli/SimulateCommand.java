@@ -2,6 +2,7 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.Ablation;
+import io.ibid.simulation.Climate;
 import io.ibid.simulation.Rule;
 import io.ibid.simulation.Shrinking;
 import io.ibid.simulation.Violation;
@@ -35,8 +36,9 @@ import picocli.CommandLine.Spec;
         footer = {
             "  ./ibid simulate --seeds 1..100",
             "  ./ibid simulate --seed 42 --peers 5 --trace",
+            "  ./ibid simulate --seeds 1..1000 --storm",
             "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it leaves a rule out",
-            "  ./ibid simulate --long                             5000 worlds, and a large one: hours of processor time"
+            "  ./ibid simulate --long                             5000 worlds, and a large one: ten minutes on two cores"
         })
 final class SimulateCommand implements Callable<Integer> {
     /** Histories of a single document before each world: they show what is wrong although all agree on it. */
@@ -77,6 +79,9 @@ final class SimulateCommand implements Callable<Integer> {
             description = "Leave one rule of the design out, which must be noticed; --break list names the rules.")
     private @Nullable String broken;
 
+    @Option(names = "--storm", description = "Small worlds in which faults strike just while a message is under way.")
+    private boolean isStormy;
+
     @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
     private boolean traced;
 
@@ -105,6 +110,9 @@ final class SimulateCommand implements Callable<Integer> {
         if (peers != 0 && (peers < 2 || peers > PEERS_MAX)) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 2 to " + PEERS_MAX);
         }
+        if (isStormy && broken != null) {
+            throw CommandFailure.usage("--storm and --break exclude each other: each rule has worlds of its own");
+        }
         Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
         long[] range = range();
         if (System.getProperty("ibid.log") == null) {
@@ -131,7 +139,7 @@ final class SimulateCommand implements Callable<Integer> {
     private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
         PrintWriter out = spec.commandLine().getOut();
         TreeSet<String> messages = new TreeSet<>();
-        Worlds.run(range[0], range[1], peersOfEach, HISTORIES, ablation, report -> {
+        Worlds.run(range[0], range[1], new Climate(peersOfEach, ablation, isStormy), HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
                 out.println(report);
@@ -158,7 +166,6 @@ final class SimulateCommand implements Callable<Integer> {
         if (range[1] > range[0]) {
             out.println("messages seen: " + String.join(", ", messages));
             out.println("messages never seen: " + String.join(", ", Worlds.unseen(messages)));
-            Worlds.beyond().forEach((message, why) -> out.println("no world can show " + message + ": " + why));
         }
         if (mustHearAll) {
             requireAll(messages);
@@ -176,7 +183,7 @@ final class SimulateCommand implements Callable<Integer> {
 
     /** Many worlds, and one of many peers. */
     private int lasting(long[] range) {
-        if (broken != null || traced || shrunk) {
+        if (broken != null || isStormy || traced || shrunk) {
             throw CommandFailure.usage("--long goes only with --seed, --seeds and --peers");
         }
         if (seed == null) {
@@ -203,9 +210,9 @@ final class SimulateCommand implements Callable<Integer> {
             throw CommandFailure.usage("--trace and --shrink go with --seed");
         }
         PrintWriter out = spec.commandLine().getOut();
-        World.Report report = shrunk
-                ? Shrinking.shrink(only, peers, ablation, out::println)
-                : World.run(only, peers, ablation, out::println);
+        Climate climate = new Climate(peers, ablation, isStormy);
+        World.Report report =
+                shrunk ? Shrinking.shrink(only, climate, out::println) : World.run(only, climate, out::println);
         if (report == null) {
             out.println("seed " + only + " keeps every promise");
             return 0;
@@ -223,7 +230,7 @@ final class SimulateCommand implements Callable<Integer> {
                 + "; repeat it with ./ibid simulate --seed " + found
                 + (peersOfWorld == 0 ? "" : " --peers " + peersOfWorld)
                 + (broken == null ? "" : " --break " + broken)
-                + option);
+                + (isStormy ? " --storm" : "") + option);
     }
 
     private static String shortened(String promise) {

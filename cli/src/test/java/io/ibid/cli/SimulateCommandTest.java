@@ -41,6 +41,13 @@ class SimulateCommandTest {
     }
 
     @Test
+    void the_trace_of_a_storm_tells_what_it_strikes_at() {
+        assertThat(run("simulate", "--seed", "137", "--storm", "--trace")).isZero();
+
+        assertThat(out.toString()).containsPattern("strike +RESET after \\w+ of peer-");
+    }
+
+    @Test
     void the_rules_are_listed() {
         assertThat(run("simulate", "--break", "list")).isZero();
         assertThat(out.toString())

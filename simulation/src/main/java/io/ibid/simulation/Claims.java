@@ -6,8 +6,10 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * agreement in the end is promised, between neighbours.
  *
  * <p>A document that somebody has evicted is left out of the order from then on, since its versions may go back for its evictor, and so is a
- * collection whose scope was ever restricted.
+ * collection whose scope was ever restricted. A first download may be overtaken by a subscription that is made while it runs: then it counts as the later one.
  */
 final class Claims {
     private final Population population;
@@ -41,6 +43,12 @@ final class Claims {
     private final TreeSet<String> completed = new TreeSet<>();
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
+
+    /** Peers that have had their first wishes complete by somebody, and those that wished for more before that. */
+    private final BitSet settled = new BitSet();
+
+    private final BitSet hasty = new BitSet();
+    private final TreeSet<Wish> overtaken = new TreeSet<>();
 
     Claims(Population population) {
         this.population = population;
@@ -73,6 +81,20 @@ final class Claims {
 
     void added(int peer, Wish wish) {
         wished.get(peer).add(wish);
+        if (!settled.get(peer)) {
+            hasty.set(peer);
+        }
+    }
+
+    /** The peer shows what one supplier has of some wishes, completely or in part. */
+    void supplied(int peer, Set<Wish> complete, Set<Wish> inPart) {
+        if (complete.containsAll(always.get(peer))) {
+            settled.set(peer);
+        } else if (hasty.get(peer)) {
+            always.get(peer).stream()
+                    .filter(wish -> !complete.contains(wish) && !inPart.contains(wish))
+                    .forEach(overtaken::add);
+        }
     }
 
     void cancelled(int peer, Wish wish) {
@@ -147,6 +169,7 @@ final class Claims {
                 && evicted.isEmpty()
                 && scoped.isEmpty()
                 && untraced.isEmpty()
+                && overtaken.isEmpty()
                 && wished.stream().flatMap(Collection::stream).noneMatch(Wish::isMutable)
                 && (population.isShrinking() || isEqual)
                 && always.equals(wished)
@@ -167,12 +190,22 @@ final class Claims {
 
     /** Whether a supplier of the peer may be held to its word on the document: whatever passes it, the peer gets. */
     boolean isPromised(int peer, DocumentKey key) {
-        return !evicted.contains(key) && !scoped.contains(key.collection()) && isIn(always.get(peer), key);
+        return isPromised(always.get(peer), key);
+    }
+
+    /** Likewise for who has these wishes. */
+    boolean isPromised(SortedSet<Wish> wishes, DocumentKey key) {
+        return !evicted.contains(key) && !scoped.contains(key.collection()) && isIn(wishes, key);
+    }
+
+    private boolean isOvertaken(DocumentKey key) {
+        return overtaken.stream().anyMatch(wish -> wish.collection().equals(key.collection()));
     }
 
     /** Whether the peer never shows anything without what of this document that depends on. */
     boolean isInOrder(int peer, DocumentKey key) {
         return isPromised(peer, key)
+                && !isOvertaken(key)
                 && always.get(peer).stream().anyMatch(wish -> wish.covers(key) && isHeldToOrder(peer, wish))
                 && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
     }
@@ -199,6 +232,7 @@ final class Claims {
                 && !scoped.contains(key.collection())
                 && always.get(peer).stream().anyMatch(wish -> wish.selects(record) && isComplete.test(peer, wish))
                 && isPassedOn(key)
+                && !isOvertaken(key)
                 && !blind.contains(held)
                 && !ownKinds.contains(held + " " + Wish.kindOf(record.document().slots()));
     }

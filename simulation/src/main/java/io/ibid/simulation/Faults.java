@@ -80,7 +80,7 @@ final class Faults {
         });
     }
 
-    private void die(SimulatedPeer peer) {
+    void die(SimulatedPeer peer) {
         if (peer.process() != null) {
             boolean isPowerCut = random.nextInt(100) < world.plan().traffic().powerCutPercent();
             world.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");

@@ -3,15 +3,25 @@ package io.ibid.simulation;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.partner.StoredTokens;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.partner.QueryKey;
+import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** What is looked at in several peers at once: after every start, and when all have become quiet. */
 final class Judgement {
     private final WorldPlan plan;
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
+    private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
+    private final TreeMap<Wish, QueryKey> keys = new TreeMap<>();
 
     Judgement(WorldPlan plan, Oracle oracle, List<SimulatedPeer> peers) {
         this.plan = plan;
@@ -24,13 +34,57 @@ final class Judgement {
         for (SimulatedPeer other : peers) {
             SimulatedPeer.Process process = other.process();
             if (other != peer && process != null) {
-                Token token = state.token(process.database().store().storeId());
-                if (token != null) {
-                    oracle.has("I6", peer.number(), state, other.number(), StoredTokens.commitOf(token));
-                }
-                oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer));
+                tokenHolds(peer.number(), state, process.database().store().storeId());
+                Predicate<DocumentKey> promised = key -> oracle.claims().isPromised(peer.number(), key);
+                oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer), promised);
             }
         }
+    }
+
+    /** For each query that it calls complete, however lately that was subscribed to. */
+    void tokenHolds(int peer, Published state, StoreId supplier) {
+        Token stored = state.token(supplier);
+        Integer other = peerByStore.get(supplier);
+        if (stored != null && other != null) {
+            ResumeToken token = ResumeToken.decode(stored.bytes());
+            SortedSet<Wish> complete = wishesAmong(peer, token.complete());
+            oracle.has(
+                    "I6",
+                    peer,
+                    state,
+                    other,
+                    token.commit(),
+                    key -> oracle.claims().isPromised(complete, key));
+        }
+    }
+
+    /** The peer has opened its store. */
+    void started(int peer, Published state) {
+        peerByStore.put(state.storeId(), peer);
+        peerByStore.keySet().forEach(supplier -> supplied(peer, state, supplier));
+    }
+
+    /** Notes for which of its wishes the peer shows something of the supplier's. */
+    void supplied(int peer, Published state, StoreId supplier) {
+        Token stored = state.token(supplier);
+        if (stored != null) {
+            ResumeToken token = ResumeToken.decode(stored.bytes());
+            ResumeToken.Partial partial = token.partial();
+            oracle.claims()
+                    .supplied(
+                            peer,
+                            wishesAmong(peer, token.complete()),
+                            partial == null ? Set.of() : wishesAmong(peer, partial.queries()));
+        }
+    }
+
+    private SortedSet<Wish> wishesAmong(int peer, Set<QueryKey> queries) {
+        SortedSet<Wish> wishes = new TreeSet<>(oracle.claims().wished(peer));
+        if (!queries.contains(QueryKey.EVERYTHING)) {
+            wishes.removeIf(
+                    wish -> !queries.contains(keys.computeIfAbsent(wish, it -> QueryKey.of(it.subscription()))));
+        }
+        return wishes;
     }
 
     /** What a process believes that a peer has, as users read it. */

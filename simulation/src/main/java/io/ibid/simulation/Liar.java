@@ -42,6 +42,8 @@ final class Liar implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
     private @Nullable FaultCode fault;
     private long credit = 64 << 10;
     private long pieces;
+    private long tokenCommit;
+    private boolean isTokenRefused;
 
     Liar(SimulatedNetwork network, int number) {
         this.network = network;
@@ -100,6 +102,19 @@ final class Liar implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
         }
     }
 
+    /** A resume token of another store says nothing of this one. */
+    static void foreignToken(Stage stage) {
+        stage.start(0, 1);
+        stage.put(0, "x");
+        Liar liar = stage.liar(NUMBER);
+        liar.tokenCommit = 1;
+        liar.dial(0);
+        stage.await(() -> liar.isTokenRefused);
+        if (!liar.isTokenRefused) {
+            throw new Violation("I12", "peer 0 has taken the token of another store for its own");
+        }
+    }
+
     private static Delta document(long hlc, long value) {
         byte[] actor = new byte[Actor.LENGTH];
         actor[0] = 1;
@@ -155,7 +170,7 @@ final class Liar implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
                         0,
                         new byte[0]),
                 new Message.Subs(1, List.of(), List.of()),
-                new Message.Resume(new StoreId(7, 7), 0, 0, List.of(), Message.NO_TAGS, List.of()));
+                new Message.Resume(new StoreId(7, 7), tokenCommit, 0, List.of(), Message.NO_TAGS, List.of()));
         return this;
     }
 
@@ -169,6 +184,8 @@ final class Liar implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
             if (message instanceof Message.Subs subs) {
                 say(new Message.ResumeOk(subs.revision(), 0, List.of(), List.of(), 0, 0, 0));
                 isOpen = true;
+            } else if (message instanceof Message.Reset reset) {
+                isTokenRefused = reset.reason() == Message.Reset.Reason.STORE;
             } else if (message instanceof Message.Credit more) {
                 credit = more.total();
             } else if (message instanceof Message.Fault ended) {

@@ -40,6 +40,21 @@ record Machine(
                 random.nextInt(3) == 0);
     }
 
+    /** Often slow, and always with small pieces: a few dozen documents are a long download. */
+    static Machine cramped(SplittableRandom random) {
+        return new Machine(
+                random.nextLong(500, random.nextBoolean() ? 200_000 : 5_000),
+                random.nextLong(50, random.nextInt(3) == 0 ? 100_000 : 2_000),
+                random.nextLong(100, random.nextBoolean() ? 300_000 : 10_000),
+                random.nextBoolean() ? random.nextLong(20_000, 200_000) : FAST,
+                random.nextLong(1, 1_000),
+                random.nextInt(100, 1_000),
+                random.nextBoolean() ? 4_096 : 1 << 20,
+                random.nextBoolean() ? 2_000 : 8 << 20,
+                256 << 20,
+                random.nextBoolean());
+    }
+
     /** Quick, regular and roomy: for scenes that test one thing. */
     static Machine quick(long stagedBytesInMemoryMax, long creditBytes, long unitBytesMax) {
         return new Machine(1, 100, 1_000, FAST, 0, 16 << 10, creditBytes, stagedBytesInMemoryMax, unitBytesMax, false);

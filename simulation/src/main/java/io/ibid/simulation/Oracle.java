@@ -264,7 +264,9 @@ final class Oracle {
 
     private List<Written> seeAll(Shown shown, Published state) {
         List<Written> fresh = new ArrayList<>();
-        for (DocumentKey key : byDocument.keySet()) {
+        TreeSet<DocumentKey> keys = new TreeSet<>(byDocument.keySet());
+        keys.addAll(shown.history.keySet()); // INITIAL documents belong to no transaction
+        for (DocumentKey key : keys) {
             VersionVector vv = vv(state, key);
             shown.note(key, state.commitId(), vv);
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
@@ -292,14 +294,20 @@ final class Oracle {
     }
 
     /** The receiver has, durably, everything that it is promised of what the supplier had shown at its commit. */
-    void has(String invariant, int receiver, Published state, int supplier, long commit) {
+    void has(
+            String invariant,
+            int receiver,
+            Published state,
+            int supplier,
+            long commit,
+            Predicate<DocumentKey> promised) {
         requireKept(
                 invariant,
                 receiver,
                 state,
                 shown(supplier),
                 commit,
-                key -> claims.isPromised(receiver, key),
+                promised,
                 "what peer " + supplier + " had at commit " + commit);
     }
 

@@ -20,7 +20,7 @@ final class Schedules {
     /** Past the week for which small peers remember deletions, and within the month of servers. */
     private static final int DAYS = 9;
     /** Until a peer that was started has forgotten what it may. */
-    private static final long FORGETTING_MS = 70_000;
+    static final long FORGETTING_MS = 70_000;
     /** Of a crowd, one after the other. */
     private static final int UPDATES = 100;
 
@@ -182,7 +182,8 @@ final class Schedules {
                 Traffic.draw(random, population.size()),
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
-                schedule);
+                schedule,
+                false);
     }
 
     /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */

@@ -104,14 +104,14 @@ final class Secrets {
         }
     }
 
-    /** The number that begins here; 0, which no secret has, when the frame ends before it does: more digits may be in the next one. */
+    /** The number that begins here; 0, which no secret has, when the chunk ends before it does: more digits may be in the next one. */
     private static long number(byte[] frame, int from) {
         long number = 0;
         int at = from;
         for (; at < frame.length && frame[at] >= '0' && frame[at] <= '9'; at++) {
             number = number * 10 + frame[at] - '0';
         }
-        return at == frame.length ? 0 : number;
+        return at < frame.length && frame[at] == '.' ? number : 0;
     }
 
     /** Nothing has leaked so far. */

@@ -2,18 +2,15 @@ package io.ibid.simulation;
 
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.ProtocolException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Reads all frames of a world and keeps which kinds of messages there were. One thread. */
 final class Seen {
-    /** What peers can say to each other, and of RESET and HELD the kinds. */
+    /** What peers can say to each other, and of RESET the reasons. ECHO is not among them: it is reserved, and nobody says it. */
     static final List<String> ALL = List.of(
             "HELLO",
             "SUBS",
@@ -24,7 +21,6 @@ final class Seen {
             "RESET AHEAD",
             "RESET REAPED",
             "RESET OLD",
-            "RESET ECHO",
             "RESET FILTER",
             "RECON",
             "HELD",
@@ -38,38 +34,22 @@ final class Seen {
             "PING",
             "ERROR");
 
-    /** What no world can show, and why. Tests of their own hold peers to it: ResumptionTest and, for AHEAD, RestoreTest. */
-    static final SortedMap<String, String> BEYOND_WORLDS = new TreeMap<>(Map.of(
-            "RESET STORE", "a store gets another id between two messages of a greeting",
-            "RESET AHEAD", "somebody writes nothing between putting back his folder and meeting others",
-            "RESET OLD", "it takes 65,536 commits",
-            "RESET ECHO", "reserved, nobody says it"));
+    private static final int SESSION_CHANNEL = 0;
 
-    private static final int TYPE_AT = 2;
-    private static final int HELLO = 1;
-
-    private final TreeMap<String, FrameReader> readers = new TreeMap<>();
     private final TreeSet<String> labels = new TreeSet<>();
 
-    /** Watches only: what is sent must not come to know of it. */
-    void sent(String from, String to, byte[] frame) {
-        String way = from + " " + to;
-        if (frame[TYPE_AT] == HELLO) {
-            readers.put(way, new FrameReader());
-        }
-        FrameReader reader = readers.get(way);
-        if (reader == null) {
-            return;
-        }
-        try {
-            reader.open(frame);
-            for (Message message = reader.next(); message != null; message = reader.next()) {
-                labels.add(message instanceof Message.Reset reset ? "RESET " + reset.reason() : message.label());
+    /** Reads the frames of one end of a connection, and hands on their messages. */
+    Consumer<byte[]> reader(Consumer<Message> heard) {
+        FrameReader reader = new FrameReader();
+        return frame -> {
+            if (frame[0] == SESSION_CHANNEL) {
+                reader.open(frame);
+                for (Message message = reader.next(); message != null; message = reader.next()) {
+                    labels.add(message instanceof Message.Reset reset ? "RESET " + reset.reason() : message.label());
+                    heard.accept(message);
+                }
             }
-        } catch (ProtocolException twoLinks) {
-            // Both have dialled, and two streams look like one here: reads on from the next greeting.
-            readers.remove(way);
-        }
+        };
     }
 
     SortedSet<String> labels() {

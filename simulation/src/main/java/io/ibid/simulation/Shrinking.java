@@ -1,6 +1,5 @@
 package io.ibid.simulation;
 
-import io.ibid.core.error.Ablation;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -17,8 +16,8 @@ public final class Shrinking {
      * @param trace gets the legend and every line of the last run
      * @return null when nothing goes wrong
      */
-    public static World.@Nullable Report shrink(long seed, int peers, Ablation ablation, Consumer<String> trace) {
-        WorldPlan whole = WorldPlan.of(seed, peers, ablation);
+    public static World.@Nullable Report shrink(long seed, Climate climate, Consumer<String> trace) {
+        WorldPlan whole = climate.plan(seed);
         World.Report first = World.run(whole);
         Violation violation = first.violation();
         if (violation == null) {

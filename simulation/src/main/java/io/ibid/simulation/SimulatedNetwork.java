@@ -9,6 +9,8 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +31,24 @@ final class SimulatedNetwork {
     private final List<End> ends = new ArrayList<>();
     private long frames;
     private Tap tap = (from, to, frame) -> {};
+    private Function<Connection, Consumer<byte[]>> listeners = connection -> frame -> {};
 
     /** Sees every frame that is sent. */
     interface Tap {
         void sent(String from, String to, byte[] frame);
+    }
+
+    /** One end of a connection, for those who break it. */
+    interface Connection {
+        String from();
+
+        String to();
+
+        /** Both ends are gone, and frames under way are lost. */
+        void reset();
+
+        /** This end is gone and the other is not told: only silence tells it. */
+        void forget();
     }
 
     /** A process that can be dialled. */
@@ -57,6 +73,11 @@ final class SimulatedNetwork {
 
     void tap(Tap seen) {
         tap = seen;
+    }
+
+    /** Each end of a new connection gets a listener of its own for what it sends. */
+    void listen(Function<Connection, Consumer<byte[]>> ofEach) {
+        listeners = ofEach;
     }
 
     long frames() {
@@ -132,14 +153,14 @@ final class SimulatedNetwork {
     /** Resets one connection, if there is one: frames under way are lost. */
     void resetOne() {
         if (!ends.isEmpty()) {
-            ends.get(random.nextInt(ends.size())).reset("connection reset");
+            ends.get(random.nextInt(ends.size())).reset();
         }
     }
 
     /** One end of a connection is gone and the other is not told: only silence tells it. */
     void forgetOne() {
         if (!ends.isEmpty()) {
-            ends.get(random.nextInt(ends.size())).end("connection lost");
+            ends.get(random.nextInt(ends.size())).forget();
         }
     }
 
@@ -152,7 +173,7 @@ final class SimulatedNetwork {
         for (End end : List.copyOf(ends)) {
             if (end.local.equals(address)) {
                 if (isTold) {
-                    end.reset("connection reset");
+                    end.reset();
                 } else {
                     end.end("power cut");
                 }
@@ -161,11 +182,12 @@ final class SimulatedNetwork {
     }
 
     /** One end of a connection. */
-    private final class End implements Link {
+    private final class End implements Link, Connection {
         private final String local;
         private final String remote;
         private final boolean dialler;
         private final Port process;
+        private final Consumer<byte[]> listener;
         private @Nullable End other;
         private Link.@Nullable Handler handler;
         private boolean open = true;
@@ -182,6 +204,17 @@ final class SimulatedNetwork {
             this.remote = remote;
             this.dialler = dialler;
             this.process = process;
+            this.listener = listeners.apply(this);
+        }
+
+        @Override
+        public String from() {
+            return local;
+        }
+
+        @Override
+        public String to() {
+            return remote;
         }
 
         @Override
@@ -194,6 +227,7 @@ final class SimulatedNetwork {
             queued += frame.length;
             byte[] copy = Arrays.copyOf(frame, frame.length);
             tap.sent(local, remote, copy);
+            listener.accept(copy);
             sendingUntilUs = Math.max(sendingUntilUs, time.nowUs()) + frame.length * 1_000_000L / bytesPerSecond;
             long arrivalUs = Math.max(lastArrivalUs, sendingUntilUs + latencyUs());
             lastArrivalUs = arrivalUs;
@@ -236,10 +270,16 @@ final class SimulatedNetwork {
             }
         }
 
-        void reset(String reason) {
-            end(reason);
+        @Override
+        public void reset() {
+            end("connection reset");
             End to = peer();
-            time.after(latencyUs(), () -> to.end(reason));
+            time.after(latencyUs(), () -> to.end("connection reset"));
+        }
+
+        @Override
+        public void forget() {
+            end("connection lost");
         }
 
         private void end(String reason) {

@@ -1,5 +1,6 @@
 package io.ibid.simulation;
 
+import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target;
@@ -33,6 +34,7 @@ final class Stage {
 
     private static final long DAY_MS = 86_400_000;
     private static final long PATIENCE_MS = 60_000;
+    private static final int COMMITS_AHEAD = 100;
 
     private final World world;
     private final Oracle oracle;
@@ -253,6 +255,29 @@ final class Stage {
                 t.insert(collection, document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
             }
         });
+    }
+
+    /** Makes so many commits, in a collection that nothing is promised of. */
+    void scribble(int number, int commits) {
+        Database database = processOf(number).database();
+        int[] done = new int[1];
+        for (int i = 0; i < commits; i++) {
+            Value.Struct document = Value.Struct.builder()
+                    .put("_id", key("scribble").id().value())
+                    .put("i", Value.of(i))
+                    .build();
+            database.submitShared(
+                    head -> {
+                        Transaction transaction =
+                                head.transaction(database.settings().writing());
+                        transaction.insert("scribbles", document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+                        return transaction.seal();
+                    },
+                    decided -> done[0]++);
+            int begun = i;
+            await(() -> begun - done[0] < COMMITS_AHEAD);
+        }
+        await(() -> done[0] == commits);
     }
 
     /** Gives a document another kind, and leaves the rest of it alone. */

@@ -52,6 +52,25 @@ record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
+    /** So many documents that most are not written again, which would bring them to whoever has missed them. */
+    static Traffic sparse(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b", "c").subList(0, random.nextInt(1, 4)),
+                random.nextInt(1, 4),
+                random.nextInt(2, 16),
+                random.nextLong(4_000, 16_000),
+                random.nextDouble(5, 30),
+                random.nextDouble(0.05, 1),
+                NEVER,
+                random.nextBoolean() ? random.nextDouble(0.2, 5) : NEVER,
+                random.nextInt(8) == 0 ? random.nextDouble(0.1, 2) : NEVER,
+                random.nextInt(0, 100),
+                random.nextInt(3) == 0 ? random.nextInt(1, 20) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                TEXT_CHARACTERS_MAX);
+    }
+
     int documents() {
         return collections.size() * tenants * documentsPerTenant;
     }

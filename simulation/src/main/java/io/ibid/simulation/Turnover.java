@@ -25,7 +25,10 @@ final class Turnover {
 
     /** Some peer that is no server wants something more or less. */
     void changeWish() {
-        SimulatedPeer peer = any();
+        changeWish(any());
+    }
+
+    void changeWish(SimulatedPeer peer) {
         int number = peer.number();
         if (plan.population().servers().get(number)) {
             return;
@@ -66,7 +69,10 @@ final class Turnover {
 
     /** Some peer restricts to whom it sends a collection, or lifts that. */
     void changeScope() {
-        SimulatedPeer peer = any();
+        changeScope(any());
+    }
+
+    void changeScope(SimulatedPeer peer) {
         String collection = plan.traffic()
                 .collections()
                 .get(random.nextInt(plan.traffic().collections().size()));

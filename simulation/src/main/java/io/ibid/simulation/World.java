@@ -1,17 +1,20 @@
 package io.ibid.simulation;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.SimulatedNetwork.Connection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,38 +103,34 @@ public final class World {
             peers.add(new SimulatedPeer(
                     time, network, machine, plan.ablation(), random.split(), i, isServer, SimulatedPeer.DATABASE));
         }
-        network.tap((from, to, frame) -> {
-            boolean isHonest = !plan.absent().contains(numberOf(from));
-            secrets.sent(numberOf(from), numberOf(to), frame);
-            if (isHonest && !plan.isCrowd()) {
-                seen.sent(from, to, frame);
-            }
-        });
+        network.tap((from, to, frame) -> secrets.sent(numberOf(from), numberOf(to), frame));
         if (machine.showsDownloads()) {
             claims.believe(this::isComplete);
         }
         this.judgement = new Judgement(plan, oracle, peers);
         this.faults = new Faults(this, random.split());
         this.turnover = new Turnover(this, claims, random.split());
+        if (plan.isStormy()) {
+            listen(new Storm(this, faults, turnover, random.split())::heard);
+        } else if (!plan.isCrowd()) {
+            listen((connection, message) -> {});
+        }
+    }
+
+    private void listen(BiConsumer<Connection, Message> heard) {
+        // Whoever speaks in the place of an absent peer is a liar, and need not be readable.
+        network.listen(connection -> isAbsent(peer(connection.from()))
+                ? frame -> {}
+                : seen.reader(message -> heard.accept(connection, message)));
     }
 
     /**
-     * Runs the world of a seed.
-     *
-     * @param peers how many; 0: as many as the seed says
-     * @param ablation rules to leave out
-     */
-    public static Report run(long seed, int peers, Ablation ablation) {
-        return run(WorldPlan.of(seed, peers, ablation));
-    }
-
-    /**
-     * Runs the world of a seed again, for people to look at.
+     * Runs the world of a seed, for people to look at.
      *
      * @param trace gets the legend, and a line for everything that happens
      */
-    public static Report run(long seed, int peers, Ablation ablation, Consumer<String> trace) {
-        return run(WorldPlan.of(seed, peers, ablation), trace);
+    public static Report run(long seed, Climate climate, Consumer<String> trace) {
+        return run(climate.plan(seed), trace);
     }
 
     /** Runs a world of somebody's own plan. */
@@ -145,9 +144,11 @@ public final class World {
         return new World(plan, trace).run();
     }
 
-    /** Where downloads are shown as they come, some peers come later and have much to download. */
+    /** In storms and where downloads are shown as they come, some peers come later and have much to download. */
     private void arrive(SimulatedPeer peer) {
-        if (!plan.machine().showsDownloads() || random.nextInt(5) > 0) {
+        boolean isLate =
+                plan.isStormy() ? random.nextBoolean() : plan.machine().showsDownloads() && random.nextInt(5) == 0;
+        if (!isLate) {
             start(peer);
         } else {
             time.after(random.nextLong(plan.traffic().busyMs() * 1_000), () -> {
@@ -221,6 +222,10 @@ public final class World {
         return peers;
     }
 
+    SimulatedPeer peer(String address) {
+        return peers.get(numberOf(address));
+    }
+
     /** The kinds of messages that were sent so far. */
     SortedSet<String> seen() {
         return seen.labels();
@@ -256,6 +261,7 @@ public final class World {
         }
         try (Published state = process.database().published()) {
             trace.add(peer.address(), "start", "at commit " + state.commitId() + " " + claims.wished(number));
+            judgement.started(number, state);
             if (peer.takeRestored()) {
                 oracle.restored(number, state);
             } else {
@@ -275,6 +281,11 @@ public final class World {
             touched.append(touch.evicted() ? " -" : " ").append(Oracle.name(touch.key()));
         }
         trace.add(peer.address(), commit.origin() == null ? "commit" : "unit", commit.id() + touched.toString());
+        StoreId origin = commit.origin();
+        if (origin != null && plan.schedule() == null) {
+            judgement.supplied(peer.number(), commit.after(), origin);
+            judgement.tokenHolds(peer.number(), commit.after(), origin);
+        }
         oracle.published(peer.number(), commit);
         if (!plan.isCrowd()) {
             secrets.published(peer.number(), commit);
@@ -310,11 +321,18 @@ public final class World {
     /** Again and again while the world is busy, at random moments. */
     private void repeat(double perSecond, Runnable event) {
         long waitUs = (long) (-Math.log(1 - random.nextDouble()) * 1_000_000 / perSecond);
+        step(waitUs, () -> {
+            event.run();
+            repeat(perSecond, event);
+        });
+    }
+
+    /** Once, if the world is still busy then. */
+    void step(long waitUs, Runnable event) {
         time.after(waitUs, () -> {
             if (busy && steps < plan.stepsMax()) {
                 steps++;
                 event.run();
-                repeat(perSecond, event);
             }
         });
     }
@@ -323,7 +341,7 @@ public final class World {
         return peers.get(random.nextInt(peers.size()));
     }
 
-    private void write(SimulatedPeer peer) {
+    void write(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         if (process != null && workload.mayWrite(peer.number())) {
             WriteSettings settings = process.database().settings().writing();

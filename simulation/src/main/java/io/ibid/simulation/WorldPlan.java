@@ -25,18 +25,24 @@ record WorldPlan(
         Traffic traffic,
         long stepsMax,
         SortedSet<Integer> absent,
-        @Nullable Schedule schedule) {
+        @Nullable Schedule schedule,
+        boolean isStormy) {
 
     private static final int CROWD = 100;
 
     /** A world in which everything happens that is planned. */
     WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
-        this(seed, ablation, population, machine, traffic, Long.MAX_VALUE, Collections.emptySortedSet(), null);
+        this(seed, ablation, population, machine, traffic, Long.MAX_VALUE, Collections.emptySortedSet(), null, false);
     }
 
     /** The same world on other machines. */
     WorldPlan with(Machine other) {
-        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule);
+        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, isStormy);
+    }
+
+    /** The same world, in a {@link Storm}. */
+    WorldPlan stormy() {
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, true);
     }
 
     /** The same world, in which a peer never comes. */
@@ -46,7 +52,7 @@ record WorldPlan(
 
     /** The same world, with less in it. */
     WorldPlan only(long steps, SortedSet<Integer> without) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule);
+        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, isStormy);
     }
 
     /**

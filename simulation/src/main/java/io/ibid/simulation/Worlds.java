@@ -3,10 +3,9 @@ package io.ibid.simulation;
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
@@ -27,21 +26,19 @@ public final class Worlds {
      * Runs the worlds of a range of seeds, each on one thread.
      *
      * @param last the last seed, inclusive
-     * @param peers in each; 0: as many as the seed says
      * @param histories of single documents before each world: they show what is wrong although all agree on it
      * @param each gets the reports in the order of the seeds, up to the first with a violation
      */
-    public static void run(
-            long first, long last, int peers, int histories, Ablation ablation, Consumer<World.Report> each) {
-        inOrder(first, last, seed -> run(seed, peers, histories, ablation), report -> {
+    public static void run(long first, long last, Climate climate, int histories, Consumer<World.Report> each) {
+        inOrder(first, last, seed -> run(seed, climate, histories), report -> {
             each.accept(report);
             return report.violation() == null;
         });
     }
 
-    private static World.Report run(long seed, int peers, int histories, Ablation ablation) {
-        String wrong = Histories.violation(seed * histories, histories, ablation);
-        return wrong == null ? World.run(seed, peers, ablation) : World.Report.ofHistory(seed, wrong);
+    private static World.Report run(long seed, Climate climate, int histories) {
+        String wrong = Histories.violation(seed * histories, histories, climate.ablation());
+        return wrong == null ? World.run(climate.plan(seed)) : World.Report.ofHistory(seed, wrong);
     }
 
     /**
@@ -65,30 +62,19 @@ public final class Worlds {
      * @param each gets the reports, up to the first with a violation
      */
     public static void scenes(long seed, Consumer<World.Report> each) {
-        List<Ablation> rules = Arrays.stream(Ablation.Switch.values())
+        List<WorldPlan> plans = new ArrayList<>(ResetSchedules.plans(seed));
+        Arrays.stream(Ablation.Switch.values())
                 .filter(rule -> Schedules.of(rule) != null)
-                .map(Ablation::of)
-                .toList();
-        inOrder(
-                0,
-                rules.size() - 1,
-                scene -> World.run(Bias.plan(seed, 0, rules.get((int) scene), Ablation.NONE)),
-                report -> {
-                    each.accept(report);
-                    return report.violation() == null;
-                });
+                .forEach(rule -> plans.add(Bias.plan(seed, 0, Ablation.of(rule), Ablation.NONE)));
+        inOrder(0, plans.size() - 1, scene -> World.run(plans.get((int) scene)), report -> {
+            each.accept(report);
+            return report.violation() == null;
+        });
     }
 
-    /** What peers can say to each other and none of those said in these worlds, but for what no world can show. */
+    /** What peers can say to each other and none of those said in these worlds. */
     public static List<String> unseen(SortedSet<String> messages) {
-        return Seen.ALL.stream()
-                .filter(message -> !messages.contains(message) && !Seen.BEYOND_WORLDS.containsKey(message))
-                .toList();
-    }
-
-    /** What no world can show, and why. */
-    public static SortedMap<String, String> beyond() {
-        return Collections.unmodifiableSortedMap(Seen.BEYOND_WORLDS);
+        return Seen.ALL.stream().filter(message -> !messages.contains(message)).toList();
     }
 
     /** Computes something for each number on all cores, and hands it over in order until told to stop. */

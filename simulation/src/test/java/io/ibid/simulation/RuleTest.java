@@ -46,22 +46,14 @@ class RuleTest {
 
     /** What is never said was never tried. */
     @Test
-    void together_worlds_hear_everything_that_peers_can_say() {
-        TreeSet<String> said = new TreeSet<>();
-        rules().forEach(rule -> said.addAll(
-                World.run(Bias.plan(0, 0, rule.ablation(), Ablation.NONE)).messages()));
-        assertThat(Worlds.unseen(said)).isEmpty();
-    }
-
-    /** Random worlds hear everything but this. */
-    @Test
-    void scenes_keep_every_promise_and_hear_why_a_resume_token_is_refused() {
+    void scenes_keep_every_promise_and_with_a_few_storms_hear_everything_that_peers_can_say() {
         TreeSet<String> said = new TreeSet<>();
         Worlds.scenes(1, report -> {
             assertThat(report.violation()).as(report.toString()).isNull();
             said.addAll(report.messages());
         });
-        assertThat(said).contains("RESET CHAIN", "RESET REAPED", "RESET FILTER");
+        Worlds.run(1, 10, Climate.STORMY, 0, report -> said.addAll(report.messages()));
+        assertThat(Worlds.unseen(said)).isEmpty();
     }
 
     /** One seed after the other: most rules are missed in the first worlds, and those begun ahead would be for nothing. */

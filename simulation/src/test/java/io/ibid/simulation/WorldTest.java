@@ -25,8 +25,12 @@ class WorldTest {
     }
 
     private static List<World.Report> run(long first, long last) {
+        return run(first, last, Climate.USUAL);
+    }
+
+    private static List<World.Report> run(long first, long last, Climate climate) {
         List<World.Report> reports = new ArrayList<>();
-        Worlds.run(first, last, 0, 0, Ablation.NONE, report -> {
+        Worlds.run(first, last, climate, 0, report -> {
             if (report.violation() != null) {
                 fail(report + "\n" + String.join("\n", report.trace()), report.violation());
             }
@@ -68,9 +72,22 @@ class WorldTest {
     }
 
     @Test
+    void a_hundred_storms_break_no_promise() {
+        run(0, 99, Climate.STORMY);
+    }
+
+    /** Storms that once broke a promise; docs/verification.md says how. */
+    @ParameterizedTest
+    @ValueSource(longs = {137, 782, 1_133, 3_491, 4_792, 6_754, 7_550, 9_313, 11_917, 13_723, 15_239, 17_097, 17_660})
+    void what_a_storm_once_broke_stays_mended(long seed) {
+        run(seed, seed, Climate.STORMY);
+    }
+
+    @Test
     @Tag("long")
     void thousands_of_worlds_keep_every_promise() {
         run(200, Long.getLong("ibid.seeds", 5_200));
+        run(100, 5_000, Climate.STORMY);
     }
 
     /** Byte for byte, the numbers of commits and the times included. */
@@ -78,19 +95,20 @@ class WorldTest {
     void a_trace_is_repeated() {
         List<String> one = new ArrayList<>();
         List<String> other = new ArrayList<>();
-        World.run(4, 5, Ablation.NONE, one::add);
-        World.run(4, 5, Ablation.NONE, other::add);
+        World.run(4, Climate.STORMY, one::add);
+        World.run(4, Climate.STORMY, other::add);
         assertThat(one).hasSizeGreaterThan(100).isEqualTo(other);
     }
 
     @Test
     void a_world_that_goes_wrong_is_found_again_in_a_smaller_one() {
         for (long seed = 0; seed < 20; seed++) {
-            World.Report small = Shrinking.shrink(seed, 0, Ablation.of(Ablation.Switch.HALFUNIT), line -> {});
+            World.Report small =
+                    Shrinking.shrink(seed, new Climate(0, Ablation.of(Ablation.Switch.HALFUNIT), false), line -> {});
             if (small != null) {
                 assertThat(small.violation()).isNotNull();
                 assertThat(small.steps())
-                        .isLessThan(World.run(seed, 0, Ablation.NONE).steps());
+                        .isLessThan(World.run(Climate.USUAL.plan(seed)).steps());
                 return;
             }
         }

@@ -5,6 +5,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -26,6 +28,9 @@ public final class Downloads {
     private final EagerLinks eagerLinks = new EagerLinks();
     /** Mostly one with a supplier: two while a link is half open. */
     private final SortedMap<StoreId, List<Conversation>> sessions = new TreeMap<>();
+
+    /** The supplier of each unit that is on its way to the disk, which may outlast its session. */
+    private final List<StoreId> applying = new ArrayList<>();
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
@@ -84,6 +89,26 @@ public final class Downloads {
 
     private List<Conversation> sessionsWith(StoreId supplier) {
         return Objects.requireNonNull(sessions.get(supplier), "a supplier that was not met");
+    }
+
+    public void applies(StoreId supplier) {
+        applying.add(supplier);
+    }
+
+    /** The unit is published, or was not taken. */
+    public void applied(StoreId supplier) {
+        applying.remove(supplier);
+    }
+
+    public boolean isApplying(StoreId supplier) {
+        return applying.contains(supplier);
+    }
+
+    /** The queries that are complete by some supplier, and not shown in part by another. */
+    public SortedSet<QueryKey> inOrder() {
+        SortedSet<QueryKey> complete = tokens.complete();
+        complete.removeIf(preview::shows);
+        return complete;
     }
 
     /** A commit was published. */

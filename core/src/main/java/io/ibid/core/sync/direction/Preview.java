@@ -66,6 +66,11 @@ public final class Preview {
         }
     }
 
+    /** A copy of the queries of which this supplier's download is shown. */
+    public SortedSet<QueryKey> shownBy(StoreId who) {
+        return who.equals(supplier) ? new TreeSet<>(shown) : new TreeSet<>();
+    }
+
     /** Whether what the query selects may be out of order, even if somebody else has brought all that he has. */
     public boolean shows(QueryKey query) {
         return shown.contains(query);

@@ -47,7 +47,13 @@ public record ResumeToken(
      * @param tags the supplier's filter then
      */
     public record Partial(
-            SortedSet<QueryKey> queries, Message.@Nullable Milestone reached, SortedMap<String, Long> tags) {}
+            SortedSet<QueryKey> queries, Message.@Nullable Milestone reached, SortedMap<String, Long> tags) {
+        private @Nullable Partial restrictedTo(SortedSet<QueryKey> wanted) {
+            SortedSet<QueryKey> left = new TreeSet<>(queries);
+            left.retainAll(wanted);
+            return left.isEmpty() ? null : new Partial(left, reached, tags);
+        }
+    }
 
     /**
      * Where a query stood in the supplier's history.
@@ -212,7 +218,7 @@ public record ResumeToken(
                 tags,
                 parkedBut(stillComplete, nowMs),
                 comparedMs,
-                partial == null || !wanted.containsAll(partial.queries()) ? null : partial);
+                partial == null ? null : partial.restrictedTo(wanted));
     }
 
     private SortedMap<QueryKey, Mark> parkedBut(SortedSet<QueryKey> nowComplete, long nowMs) {

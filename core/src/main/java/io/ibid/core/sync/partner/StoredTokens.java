@@ -23,13 +23,4 @@ public final class StoredTokens {
             return 0;
         }
     }
-
-    /**
-     * The supplier's commit that a stored resume token stands at.
-     *
-     * @throws io.ibid.core.value.MalformedException when it is no token
-     */
-    public static long commitOf(Token token) {
-        return ResumeToken.decode(token.bytes()).commit();
-    }
 }

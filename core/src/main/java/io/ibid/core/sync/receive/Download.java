@@ -25,6 +25,11 @@ record Download(
         List<Message.Wanted> needed)
         implements Leftover {
 
+    /** Whether all of it is where it stays. Only the session that has staged it would hear when it gets there, or that it does not. */
+    boolean isSettled() {
+        return staged.stream().allMatch(Segment::isSettled);
+    }
+
     @Override
     public void discard(Scratch scratch) {
         staged.forEach(segment -> segment.discard(scratch));

@@ -7,6 +7,7 @@ import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.Message;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -70,6 +71,7 @@ final class EarlyView {
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.showsEarly()
                     && lane.staging().bytes() >= host.config().creditBytes() / PIECES_PER_CREDIT
+                    && queries.keysOf(lane.queries()).containsAll(shown()) // the token has room for one download
                     && mayShow()) {
                 List<Segment> ready = lane.staging().takeReadUpTo(upTo);
                 if (!ready.isEmpty()) {
@@ -101,8 +103,7 @@ final class EarlyView {
     private void show(ReceiveLane lane, List<Segment> ready) {
         SortedSet<QueryKey> keys = queries.keysOf(lane.queries());
         host.downloads().preview().begin(partner.storeId(), keys);
-        ResumeToken.Partial partial = new ResumeToken.Partial(
-                keys, lane.isResumable() ? ready.getLast().reached() : null, lane.tags());
+        ResumeToken.Partial partial = new ResumeToken.Partial(keys, lane.reachedWith(ready.getLast()), lane.tags());
         application.show(ready, token(partial), isShown -> {
             if (!isShown) {
                 // Something builds on what comes later, or on the live lane.
@@ -119,12 +120,24 @@ final class EarlyView {
         }
     }
 
-    /** A unit was applied: perhaps it was the last one of what was shown. */
+    /** A unit was applied, or the session begins: perhaps nothing that is wanted is shown in part any more. */
     void applied() {
-        ResumeToken token = tokens.current();
-        if (token == null || token.partial() == null) {
-            host.downloads().preview().end(partner.storeId());
+        SortedSet<QueryKey> unfinished = host.downloads().preview().shownBy(partner.storeId());
+        if (!unfinished.isEmpty() || !shown().isEmpty()) {
+            SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
+            tokens.wanted(wanted); // one may have been cancelled while the token was written
+            unfinished.removeIf(query -> !wanted.contains(query) || tokens.isComplete(query));
+            if (unfinished.isEmpty() && shown().isEmpty()) {
+                host.downloads().preview().end(partner.storeId());
+            }
         }
         look();
+    }
+
+    /** The queries that are shown in part. */
+    private SortedSet<QueryKey> shown() {
+        ResumeToken token = tokens.current();
+        ResumeToken.Partial partial = token == null ? null : token.partial();
+        return partial == null ? Collections.emptySortedSet() : partial.queries();
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Downloads of earlier sessions, by their number in RESUME, until the supplier goes on with them or begins anew. Loop only. */
@@ -35,16 +36,17 @@ final class OfferedDownloads {
      *
      * @param left what broke off with the last session
      * @param complete queries that need no download any more
-     * @param isUnharmed whether nothing was evicted here that the supplier does not know of
+     * @param mayGoOn whether a download of these queries may
      */
     void collect(
             List<Leftover> left,
             SortedSet<QueryKey> complete,
             ResumeToken.@Nullable Partial shown,
-            boolean isUnharmed) {
+            Predicate<SortedSet<QueryKey>> mayGoOn) {
         for (Leftover one : left) {
             if (one instanceof Download download
-                    && isUnharmed
+                    && mayGoOn.test(download.queries())
+                    && download.isSettled()
                     && byNumber.size() < NUMBER_MAX
                     && !complete.containsAll(download.queries())
                     && !queries.idsOf(download.queries()).isEmpty()) {
@@ -54,7 +56,7 @@ final class OfferedDownloads {
             }
         }
         Message.Milestone reached = shown == null ? null : shown.reached();
-        if (shown != null && reached != null && isUnharmed && byNumber.isEmpty()) {
+        if (shown != null && reached != null && mayGoOn.test(shown.queries()) && byNumber.isEmpty()) {
             offer(new Download(shown.queries(), List.of(), reached, shown.tags(), List.of()));
         }
     }

@@ -7,12 +7,12 @@ import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers that our queries have in one session, and which revisions of the set held them. Loop only. */
@@ -47,10 +47,6 @@ final class OwnQueries {
 
         boolean isWanted() {
             return until == Long.MAX_VALUE;
-        }
-
-        boolean isIn(long revision) {
-            return from <= revision && revision < until;
         }
     }
 
@@ -114,6 +110,12 @@ final class OwnQueries {
         return all.stream().filter(Own::isWanted).toList();
     }
 
+    /** Those of the queries that the partner was asked for. */
+    List<SubscriptionQuery> askedOf(List<SubscriptionQuery> some) {
+        SortedSet<QueryKey> asked = of(revision, Collections.emptySortedSet());
+        return some.stream().filter(query -> asked.contains(QueryKey.of(query))).toList();
+    }
+
     /** The numbers of those of the queries that are wanted. */
     List<Long> idsOf(SortedSet<QueryKey> keys) {
         return wanted().stream()
@@ -165,14 +167,14 @@ final class OwnQueries {
     }
 
     /**
-     * The queries that a revision held.
+     * The queries that a revision held and that are wanted still: what has come for the others is not taken.
      *
      * @param but the numbers of some that do not count
      */
     SortedSet<QueryKey> of(long someRevision, SortedSet<Long> but) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         all.stream()
-                .filter(own -> own.isIn(someRevision) && !but.contains(own.id))
+                .filter(own -> own.from <= someRevision && own.isWanted() && !but.contains(own.id))
                 .forEach(own -> keys.add(own.key));
         return keys;
     }
@@ -190,6 +192,8 @@ final class OwnQueries {
 
     /** The supplier will not name an older one again. */
     void forgetRevisionsBefore(long someRevision) {
-        all = all.stream().filter(own -> own.until > someRevision).collect(Collectors.toUnmodifiableList());
+        if (!all.stream().allMatch(Own::isWanted)) {
+            all = all.stream().filter(own -> own.until > someRevision).toList();
+        }
     }
 }

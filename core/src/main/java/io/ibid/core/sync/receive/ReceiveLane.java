@@ -25,6 +25,9 @@ final class ReceiveLane {
     private boolean isResumable = true;
     private boolean showsEarly;
 
+    /** The places of earlier segments may be those of fewer queries, or of another filter. */
+    private boolean hasGoneBack;
+
     ReceiveLane(Staging staging, CreditWindow credit) {
         this.staging = staging;
         this.credit = credit;
@@ -42,6 +45,7 @@ final class ReceiveLane {
     /** Opens it, or adds queries to it, which sends it back. */
     void open(Message.ResumeOk ok) {
         isWanted = true;
+        hasGoneBack |= reached != null;
         reach(null);
         SortedSet<Long> more = new TreeSet<>(queries);
         more.addAll(ok.queries());
@@ -77,6 +81,7 @@ final class ReceiveLane {
         }
         staging.endFrame(chunk.length());
         if (chunk.reached() != null) {
+            hasGoneBack |= reached != null && !filter.equals(tags);
             reach(chunk.reached());
             tags = filter;
         }
@@ -87,9 +92,9 @@ final class ReceiveLane {
         staging.reached(place);
     }
 
-    /** Whether another session could go on with it. */
-    boolean isResumable() {
-        return isResumable;
+    /** Where another session could go on once all up to this segment is applied; null for nowhere. */
+    Message.@Nullable Milestone reachedWith(Segment last) {
+        return isResumable && !hasGoneBack ? last.reached() : null;
     }
 
     /** The supplier's filter as of {@link #reached}. */

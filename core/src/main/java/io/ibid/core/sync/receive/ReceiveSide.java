@@ -22,6 +22,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class ReceiveSide {
 
     private boolean resuming;
     private boolean resumed;
+    private boolean holdsBack;
     private boolean closed;
     private final UnitApplication application;
     private final Granting granting;
@@ -84,6 +86,7 @@ public final class ReceiveSide {
         resuming = true;
         host.downloads().met(partner.storeId(), session);
         Published published = host.published();
+        long head = published.commitId();
         ResumeToken found = tokens.load(published);
         List<DocumentKey> evicted = new ArrayList<>();
         host.env()
@@ -97,32 +100,34 @@ public final class ReceiveSide {
                         failure -> {
                             published.close();
                             if (!closed) {
-                                session.event(() -> resume(evicted, failure));
+                                session.event(() -> resume(evicted, head, failure));
                             }
                         });
     }
 
-    private void resume(List<DocumentKey> evicted, @Nullable Throwable failure) {
+    private void resume(List<DocumentKey> evicted, long head, @Nullable Throwable failure) {
         if (failure != null) {
             session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
             return;
         }
         resuming = false;
         resumed = true;
-        tokens.wanted(queries.keys(host.wantedOf(partner)));
+        SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
+        tokens.wanted(wanted);
         if (evicted.size() > FORGET_DOCUMENTS_MAX) {
             tokens.voided();
             reconciliation.offerSurplus(List.of());
         } else if (!evicted.isEmpty()) {
-            tokens.evicted();
+            tokens.evicted(head);
         }
+        early.applied();
         ResumeToken from = tokens.current();
         session.send(queries.update(host.wantedOf(partner), from));
         offered.collect(
                 host.downloads().broken().take(partner.storeId()),
                 from == null ? Collections.emptySortedSet() : from.complete(),
                 from == null ? null : from.partial(),
-                evicted.isEmpty());
+                some -> evicted.isEmpty() && (some.containsAll(wanted) || !tokens.isBehindOthers(wanted)));
         List<Message.Unfinished> unfinished = offered.named(host.ablation().has(Ablation.Switch.NEEDLOST));
         if (from == null || from.commit() == 0) {
             session.send(
@@ -153,8 +158,13 @@ public final class ReceiveSide {
     /** The set of subscriptions has changed. */
     public void wantedChanged() {
         if (resumed) {
-            tokens.wanted(queries.keys(host.wantedOf(partner)));
-            Message.Subs subs = queries.update(host.wantedOf(partner), tokens.current());
+            List<SubscriptionQuery> wanted = host.wantedOf(partner);
+            tokens.wanted(queries.keys(wanted));
+            List<SubscriptionQuery> asked = queries.askedOf(wanted);
+            // A new query would have a lane of its own, and could bring something before what that depends on in a
+            // complete one.
+            holdsBack = (!lanes.isOpen() || lanes.isDownloading()) && tokens.isBehindOthers(queries.keys(asked));
+            Message.Subs subs = queries.update(holdsBack ? asked : wanted, tokens.current());
             if (!subs.added().isEmpty() || !subs.removed().isEmpty()) {
                 session.send(subs);
                 reconciliation.revised();
@@ -214,7 +224,8 @@ public final class ReceiveSide {
                 chunk.lane(), chunk.sequence(), chunk.readAt(), chunk.tags(), chunk.length(), entries, chunk.reached());
     }
 
-    public void on(Message.Cut cut) {
+    /** @param arrivedUpTo our own commit up to which the partner had all that we sent it when it said this */
+    public void on(Message.Cut cut, long arrivedUpTo) {
         if (cut.revision() > queries.revision()) {
             throw new ProtocolException("CUT of revision " + cut.revision());
         }
@@ -226,6 +237,7 @@ public final class ReceiveSide {
                 throw new ProtocolException("CUT of lane " + number + " while RECON is under way");
             }
         }
+        tokens.arrived(arrivedUpTo);
         application.on(cut);
     }
 
@@ -275,7 +287,7 @@ public final class ReceiveSide {
         }
         if (!evicted.isEmpty()) {
             forgetting.add(evicted, commit.id());
-            tokens.evicted();
+            tokens.evicted(commit.id());
             lanes.mustBeginAgain();
             forget();
         }
@@ -290,7 +302,9 @@ public final class ReceiveSide {
     }
 
     private void scratchFailed(Throwable failure) {
-        if (!closed) {
+        if (closed) {
+            host.downloads().broken().discardAll(); // what this session has left has a hole
+        } else {
             lanes.mustBeginAgain();
             session.event(() -> session.fail(
                     FaultCode.BUSY,
@@ -317,6 +331,9 @@ public final class ReceiveSide {
     }
 
     private void applied() {
+        if (holdsBack) {
+            wantedChanged();
+        }
         granting.applied();
         early.applied();
     }

@@ -41,6 +41,8 @@ final class TokenKeeping {
     /** Who we were when the session began. */
     private @Nullable StoreId receiver;
 
+    private long evictedAt;
+    private long arrivedUpTo;
     private boolean saveScheduled;
     private boolean closed;
 
@@ -53,6 +55,16 @@ final class TokenKeeping {
     @Nullable
     ResumeToken current() {
         return current;
+    }
+
+    boolean isComplete(QueryKey query) {
+        return current != null && current.complete().contains(query);
+    }
+
+    /** Whether the supplier has completed nothing for us yet, and somebody else one of these queries. */
+    boolean isBehindOthers(SortedSet<QueryKey> queries) {
+        return (current == null || current.commit() == 0)
+                && !Collections.disjoint(host.downloads().tokens().complete(), queries);
     }
 
     /** Begins with what an earlier session of this process has left, or with what the store has. */
@@ -105,7 +117,7 @@ final class TokenKeeping {
 
     /** From now on these queries are wanted, and no others. */
     void wanted(SortedSet<QueryKey> wanted) {
-        current = current == null ? null : shared(current, current.restrictedTo(wanted, nowMs()));
+        current = current == null ? null : shared(current, truthful(current, current.restrictedTo(wanted, nowMs())));
     }
 
     /** An idle session keeps no copy of what the database has anyway. */
@@ -113,9 +125,18 @@ final class TokenKeeping {
         return made.equals(known) ? known : made;
     }
 
-    /** Documents were evicted here: what was parked promises some that are gone. */
-    void evicted() {
-        current = current == null ? null : current.withoutParked();
+    /** Documents were evicted here, with this commit at the latest. */
+    void evicted(long commit) {
+        evictedAt = Math.max(evictedAt, commit);
+        current = current == null ? null : truthful(current, current);
+    }
+
+    /**
+     * A query that is parked promises what it selected, so it must not be parked where it stood before an eviction: not even when it is
+     * cancelled later, since the documents have not come back yet.
+     */
+    private ResumeToken truthful(ResumeToken before, ResumeToken made) {
+        return before.asOf() < evictedAt ? made.withoutParked() : made;
     }
 
     /** The supplier's filter as it has told us last. */
@@ -128,15 +149,30 @@ final class TokenKeeping {
         tags = ResumeToken.merged(tags, changes);
     }
 
+    /** The supplier has all that we have sent it of our commits up to this one. */
+    void arrived(long commit) {
+        arrivedUpTo = commit;
+    }
+
     /**
      * The token once the unit of this CUT is applied.
      *
-     * @param asOf our own commit up to which the supplier knows of evictions then
+     * @param toldUpTo our own commit up to which the supplier knows of evictions then
      */
-    ResumeToken after(Message.Cut cut, long asOf, SortedSet<QueryKey> complete) {
-        return current == null
+    ResumeToken after(Message.Cut cut, long toldUpTo, SortedSet<QueryKey> complete) {
+        // While an evicted version is on its way to the supplier, a later session would take us to have it.
+        long asOf = arrivedUpTo >= evictedAt
+                ? toldUpTo
+                : Math.min(toldUpTo, Math.max(arrivedUpTo, current == null ? 0 : current.asOf()));
+        ResumeToken next = current == null
                 ? new ResumeToken(cut.commit(), cut.chain(), asOf, complete, tags, new TreeMap<>(), nowMs(), null)
-                : current.advanced(cut.commit(), cut.chain(), asOf, complete, tags, nowMs());
+                : truthful(current, current.advanced(cut.commit(), cut.chain(), asOf, complete, tags, nowMs()));
+        // Another session may have shown something since this one read the token.
+        SortedSet<QueryKey> shown = host.downloads().preview().shownBy(supplier.storeId());
+        shown.removeAll(complete);
+        return next.partial() != null || shown.isEmpty()
+                ? next
+                : next.showing(new ResumeToken.Partial(shown, null, tags));
     }
 
     /** The token while a part of a download is shown; until the first CUT it stands for nothing else. */
@@ -184,8 +220,8 @@ final class TokenKeeping {
     }
 
     private void become(ResumeToken token) {
-        current = token;
-        host.downloads().tokens().put(supplier.storeId(), token);
+        current = truthful(token, token);
+        host.downloads().tokens().put(supplier.storeId(), current);
     }
 
     private void saveLate() {

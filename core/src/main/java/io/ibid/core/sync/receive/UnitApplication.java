@@ -7,6 +7,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.direction.Conversation;
@@ -129,11 +130,9 @@ final class UnitApplication {
             return;
         }
         StagedUnit unit = unit(segments, closing.forgetSeen(), List.of(tokens.put(next)));
-        applying = true;
         ablated(closing, unit);
         Discoveries found = new Discoveries();
-        host.writer().submit(head -> tokens.isValidFor(head) ? unit.decide(head, found) : Change.NOTHING, decided -> {
-            applying = false;
+        submit(head -> tokens.isValidFor(head) ? unit.decide(head, found) : Change.NOTHING, decided -> {
             causalGaps += decided instanceof Decided.Committed ? found.late : 0;
             count(decided, found.refusals);
             if (closed) {
@@ -147,6 +146,16 @@ final class UnitApplication {
                     decided(closing, next, decided);
                 });
             }
+        });
+    }
+
+    private void submit(Decision decision, Consumer<Decided> then) {
+        applying = true;
+        host.downloads().applies(partner.storeId());
+        host.writer().submit(decision, decided -> {
+            applying = false;
+            host.downloads().applied(partner.storeId());
+            then.accept(decided);
         });
     }
 
@@ -184,7 +193,7 @@ final class UnitApplication {
                         key -> access.mayWrite(partner, key),
                         host.config().isServer(),
                         host.wantedOf(partner),
-                        host.downloads().tokens().complete()),
+                        host.downloads().inOrder()),
                 segments,
                 forgetting.numbers(),
                 forgetSeen,
@@ -269,10 +278,8 @@ final class UnitApplication {
      */
     void show(List<Segment> segments, @Nullable ResumeToken place, Consumer<Boolean> done) {
         StagedUnit unit = unit(segments, 0, place == null ? List.of() : List.of(tokens.put(place)));
-        applying = true;
         Refusals found = new Refusals();
-        host.writer().submit(head -> head.unit(unit, found), decided -> {
-            applying = false;
+        submit(head -> head.unit(unit, found), decided -> {
             count(decided, found);
             boolean isShown = decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo;
             if (isShown || closed) {

@@ -25,7 +25,7 @@ record Directions(SupplySide supply, ReceiveSide receive) {
             case Message.ResumeOk m -> receive.on(m);
             case Message.Reset m -> receive.on(m);
             case Message.Chunk m -> receive.on(m);
-            case Message.Cut m -> receive.on(m);
+            case Message.Cut m -> receive.on(m, supply.arrivedUpTo());
             case Message.Recon m -> {
                 switch (m.step()) {
                     case Reconciling.Equal equal -> receive.on(m);

@@ -78,6 +78,11 @@ final class PartnerQueries {
         return added;
     }
 
+    /** The session begins at this commit. Without a token nobody knows whether the partner still has what it brought before. */
+    void begin(long head) {
+        all.stream().filter(wanted -> !wanted.isComplete).forEach(wanted -> wanted.originsFrom = head);
+    }
+
     /** Where a query that the partner has parked goes on, 0 where it cannot. */
     private static long since(
             Message.Query query, @Nullable SubscriptionQuery prepared, FilterTags tags, Published published) {

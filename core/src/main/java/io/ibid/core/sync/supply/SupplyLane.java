@@ -1,8 +1,5 @@
 package io.ibid.core.sync.supply;
 
-import io.ibid.core.store.Commit;
-import io.ibid.core.store.image.ChangeEntry;
-import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.FreshChanges;
@@ -14,19 +11,15 @@ import java.util.List;
  * until its CUT; the live lane as long as the session. Loop only.
  */
 final class SupplyLane {
-    private static final int LOOKED_AT_MAX = 1_000;
 
     private final SupplyStream stream;
-    private final StoreId partner;
     private final Suspects suspects;
     private final Interest interest = new Interest();
     private final ChangeCursor cursor;
     private boolean isDrained;
-    private long owedFrom = Long.MAX_VALUE;
 
     SupplyLane(SupplyStream stream, StoreId partner, Suspects suspects, FreshChanges fresh, Evictions evictions) {
         this.stream = stream;
-        this.partner = partner;
         this.suspects = suspects;
         this.cursor = new ChangeCursor(interest, partner, suspects, fresh, evictions);
         cursor.startAt(Long.MAX_VALUE);
@@ -75,6 +68,12 @@ final class SupplyLane {
         stream.forgetMarks();
     }
 
+    /** The partner has all that the query selected at the commit, as far as the filter let it through then. */
+    void settled(long query, long commit) {
+        interest.settled(query, commit);
+        moveBackTo(interest.isReopened() ? 0 : commit);
+    }
+
     /** Takes up a download that broke off in an earlier session, with all its queries. */
     void carryOn(List<WantedQuery> queries, Message.Unfinished download) {
         queries.forEach(wanted -> wanted.wasReconciled = true);
@@ -104,35 +103,5 @@ final class SupplyLane {
         interest.caughtUp(at);
         cursor.cut(at);
         suspects.cut();
-    }
-
-    // ---- how far the partner is
-
-    /** The partner has acknowledged this commit without what the lane is to bring: looks for the first one after it that holds something of it. */
-    void oweFrom(Published published, long acknowledged) {
-        try (ChangeScan scan = published.changes(interest.collections(), acknowledged, null)) {
-            ChangeEntry entry = scan.next();
-            for (int i = 0; entry != null && i < LOOKED_AT_MAX && isPartners(entry); i++) {
-                entry = scan.next();
-            }
-            owedFrom = entry == null ? Long.MAX_VALUE : entry.commit();
-        }
-    }
-
-    private boolean isPartners(ChangeEntry entry) {
-        return entry.evicted() || partner.equals(entry.origin());
-    }
-
-    void published(Commit commit) {
-        if (owedFrom == Long.MAX_VALUE
-                && !partner.equals(commit.origin())
-                && commit.collections().stream().anyMatch(interest::concerns)) {
-            owedFrom = commit.id();
-        }
-    }
-
-    /** The first commit that holds something for the lane that the partner does not have for certain; the greatest number for none. */
-    long owedFrom() {
-        return owedFrom;
     }
 }

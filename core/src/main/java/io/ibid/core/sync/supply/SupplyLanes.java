@@ -1,6 +1,5 @@
 package io.ibid.core.sync.supply;
 
-import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.FreshChanges;
@@ -96,10 +95,12 @@ final class SupplyLanes {
         passedOver += backfill.cursor().passedOver();
     }
 
-    /** The credit on a lane that was ever open, or null. */
-    @Nullable
-    SupplyCredit credit(int number) {
-        return credits.find(number);
+    void on(Message.Credit more) {
+        SupplyCredit credit = credits.find(more.lane());
+        if (credit == null) {
+            throw new ProtocolException("CREDIT on lane " + more.lane() + ", which was never open");
+        }
+        credit.on(more);
     }
 
     /** The lane on which a query travels. */
@@ -145,10 +146,6 @@ final class SupplyLanes {
                 .toList();
     }
 
-    void published(Commit commit) {
-        backfills.forEach(lane -> lane.published(commit));
-    }
-
     /** The partner has evicted some. */
     void on(Message.Forget forget) {
         evictions.on(forget);
@@ -182,10 +179,5 @@ final class SupplyLanes {
 
     boolean areEmpty() {
         return all().stream().allMatch(lane -> lane.stream().isEmpty());
-    }
-
-    /** The first commit that holds something which the partner lacks because a backfill is under way; the greatest number for none. */
-    long owedFrom() {
-        return backfills.stream().mapToLong(SupplyLane::owedFrom).min().orElse(Long.MAX_VALUE);
     }
 }

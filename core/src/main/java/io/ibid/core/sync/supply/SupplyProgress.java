@@ -9,8 +9,8 @@ final class SupplyProgress {
     private long acknowledged;
     /** The CUT under way closes what a wider filter has let through. */
     private boolean isReoffering;
-    /** The first commit that holds something which only the CUT under way brings, with a backfill; the greatest number for none. */
-    private long closedFrom = Long.MAX_VALUE;
+    /** The CUT under way closes a backfill: until its ACK the partner lacks older things than it has acknowledged. */
+    private boolean isCompleting;
 
     /** The session begins at this head of ours. */
     void begun(long atHead) {
@@ -22,7 +22,7 @@ final class SupplyProgress {
     void acknowledged(long commit) {
         acknowledged = commit;
         isReoffering = false;
-        closedFrom = Long.MAX_VALUE;
+        isCompleting = false;
     }
 
     void published(long commit, boolean isForeign) {
@@ -32,10 +32,10 @@ final class SupplyProgress {
         }
     }
 
-    /** @param owedFrom the first commit that holds something which only this CUT brings */
-    void cut(boolean reoffers, long owedFrom) {
+    /** @param completes whether it closes a backfill */
+    void cut(boolean reoffers, boolean completes) {
         isReoffering |= reoffers;
-        closedFrom = Math.min(closedFrom, owedFrom);
+        isCompleting |= completes;
     }
 
     /** Whether something happened after the commit that the partner does not know of from itself. */
@@ -45,7 +45,10 @@ final class SupplyProgress {
 
     /** The partner has what it acknowledged, and what it has brought itself since. */
     long reached() {
-        return Math.min(foreign <= acknowledged ? head : acknowledged, closedFrom - 1);
+        if (isCompleting) {
+            return 0;
+        }
+        return foreign <= acknowledged ? head : acknowledged;
     }
 
     /** Whether the CUT under way brings what an earlier filter kept away. */

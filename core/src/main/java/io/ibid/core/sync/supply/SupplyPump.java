@@ -2,6 +2,7 @@ package io.ibid.core.sync.supply;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.Conversation;
@@ -67,8 +68,22 @@ final class SupplyPump {
         this.alarm = new Alarm(host.env().clock(), host.env().timers(), this::wake);
     }
 
-    /** The partner has said where it stands. */
+    /**
+     * The partner has said where it stands. What an earlier session has brought from it is waited for: it may have evicted that since, and
+     * takes the first CUT as word that this was dealt with.
+     */
     void begin() {
+        if (host.downloads().isApplying(partner)) {
+            host.writer().submit(head -> Change.NOTHING, afterAllBefore -> session.event(this::start));
+        } else {
+            start();
+        }
+    }
+
+    private void start() {
+        try (Published published = host.published()) {
+            queries.begin(published.commitId());
+        }
         isRunning = true;
         wake();
     }
@@ -203,9 +218,9 @@ final class SupplyPump {
                 newTags.get());
         session.send(cut);
         unit.cut(cut, now());
-        progress.cut(live.interest().isReopened(), Long.MAX_VALUE);
+        progress.cut(live.interest().isReopened(), false);
         if (backfill != null) {
-            progress.cut(backfill.interest().isReopened(), backfill.owedFrom());
+            progress.cut(backfill.interest().isReopened(), true);
             lanes.join(backfill);
         }
         live.cut(at);

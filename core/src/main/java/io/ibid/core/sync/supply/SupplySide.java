@@ -85,7 +85,7 @@ public final class SupplySide {
             throw new ProtocolException(resumed ? "a second RESUME" : "RESUME before SUBS");
         }
         resumed = true;
-        unit.begun(now());
+        unit.begun(host.env().clock().monotonicMs());
         try (Published published = host.published()) {
             progress.begun(published.commitId());
             Message.Reset reset = Resumption.refusal(resume, announced, tags, published, host.ablation());
@@ -100,6 +100,7 @@ public final class SupplySide {
             } else if (resume.commit() > 0) {
                 goOn(resume, reset == null ? List.of() : reset.collections());
             }
+            reopening.look();
             if (!host.ablation().has(Ablation.Switch.ECHOMEM)) {
                 loadOwed();
             }
@@ -113,6 +114,7 @@ public final class SupplySide {
                 open(published);
             }
         }
+        tellAcknowledged();
         pump.begin();
     }
 
@@ -134,8 +136,6 @@ public final class SupplySide {
         unit.resumed(resume.commit());
         progress.acknowledged(resume.commit());
         tags.resume(resume.tags());
-        reopening.look();
-        tellAcknowledged();
     }
 
     /** Gives the queries without a lane one of their own, or where the partner knows of none, the only one. */
@@ -181,7 +181,6 @@ public final class SupplySide {
                     .beginWithTombstonesFrom(
                             partner.keepsTombstonesFrom(host.env().clock().wallMs()));
         }
-        lane.oweFrom(published, progress.reached());
         Waiting.Place place =
                 begun.isEmpty() ? lane.cursor().place() : new Waiting.Place(interest.collections(), 0, null);
         Waiting waiting = isEmpty ? Waiting.NOTHING : Waiting.estimate(published, place, partner.storeId());
@@ -208,8 +207,7 @@ public final class SupplySide {
         SupplyLane lane = lanes.of(query);
         missing.forEach(wanted -> lane.cursor().needed(wanted.key(), wanted.vector()));
         if (!queries.isComplete(query)) {
-            lane.interest().settled(query, commit);
-            lane.moveBackTo(commit);
+            lane.settled(query, commit);
         }
         pump.wake();
     }
@@ -259,11 +257,7 @@ public final class SupplySide {
 
     public void on(Message.Credit more) {
         requireResumed("CREDIT");
-        SupplyCredit credit = lanes.credit(more.lane());
-        if (credit == null) {
-            throw new ProtocolException("CREDIT on lane " + more.lane() + ", which was never open");
-        }
-        credit.on(more);
+        lanes.on(more);
         pump.wake();
     }
 
@@ -292,6 +286,13 @@ public final class SupplySide {
         return isReoffering ? -1 : reached();
     }
 
+    /** Nothing of the commits up to this one is on its way to the partner any more. */
+    public long arrivedUpTo() {
+        return resumed && lanes.backfills().isEmpty() && tally.unacknowledgedDocuments() == 0
+                ? Long.MAX_VALUE
+                : reached();
+    }
+
     /** The filter has changed. What it keeps away now is kept away from the next chunk on; what it lets through now is gone through again. */
     public void filterChanged() {
         if (resumed) {
@@ -314,7 +315,6 @@ public final class SupplySide {
 
     /** A commit was published. */
     public void onCommit(Commit commit) {
-        lanes.published(commit);
         if (!resumed) {
             return;
         }
@@ -331,9 +331,9 @@ public final class SupplySide {
         host.acknowledged(partner, reached(), deliveredUpTo() >= reached());
     }
 
-    /** The partner has everything up to this commit that it wants and may have. */
+    /** The partner has everything up to this commit that it wants and may have. A backfill may bring something of any commit. */
     private long reached() {
-        return Math.min(progress.reached(), lanes.owedFrom() - 1);
+        return lanes.backfills().isEmpty() ? progress.reached() : 0;
     }
 
     private void owe(DocumentKey key) {
@@ -361,10 +361,6 @@ public final class SupplySide {
             }
             pump.wake();
         }
-    }
-
-    private long now() {
-        return host.env().clock().monotonicMs();
     }
 
     public void close() {

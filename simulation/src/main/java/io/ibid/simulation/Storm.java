@@ -1,0 +1,97 @@
+package io.ibid.simulation;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.SimulatedNetwork.Connection;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Faults that wait for the worst moment.
+ *
+ * <p>A session is idle nearly all the time, so a fault at a random moment hardly ever meets a greeting, a comparison or the end of a
+ * download, and two faults in a row meet two of them once in thousands of worlds. A storm listens, and strikes the two ends of a link while
+ * a message is under way or being dealt with. Each seed picks some kinds of messages and some kinds of blows and leaves out the others, since
+ * one blow often mends what another has done (Groce et al., "Swarm Testing", 2012). One thread.
+ */
+final class Storm {
+    private final World world;
+    private final Faults faults;
+    private final Turnover turnover;
+    private final SplittableRandom random;
+    private final List<Blow> blows;
+    private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
+
+    /** Blows lead to messages, and those to blows: there has to be an end. */
+    private int blowsLeft;
+
+    private enum Blow {
+        RESET,
+        HALF_OPEN,
+        DEATH,
+        WRITE,
+        WISH,
+        SCOPE
+    }
+
+    Storm(World world, Faults faults, Turnover turnover, SplittableRandom random) {
+        this.world = world;
+        this.faults = faults;
+        this.turnover = turnover;
+        this.random = random;
+        this.blows = Arrays.stream(Blow.values())
+                .filter(blow -> blow == Blow.RESET || random.nextInt(blow == Blow.SCOPE ? 4 : 2) == 0)
+                .toList();
+        this.blowsLeft = random.nextInt(20, 200);
+    }
+
+    /** Few peers with many documents, on machines where everything takes long and comes in small pieces. */
+    static WorldPlan plan(long seed, int peers, Ablation ablation) {
+        SplittableRandom random = new SplittableRandom(seed * 31 + 18);
+        int drawn = random.nextInt(2, 6);
+        Traffic traffic = Traffic.sparse(random);
+        Population population =
+                Population.draw(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
+        return new WorldPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
+    }
+
+    /** Never strikes at once: the sender is in the middle of its turn. */
+    void heard(Connection connection, Message message) {
+        if (blowsLeft > 0 && random.nextDouble() < risk(message)) {
+            blowsLeft--;
+            Machine machine = world.plan().machine();
+            long withinUs = machine.latencyUsMax() + machine.workUsMax() + machine.syncUsMax();
+            world.step(random.nextLong(withinUs) >> random.nextInt(6), () -> strike(connection, message));
+        }
+    }
+
+    private double risk(Message message) {
+        boolean isCommon = switch (message) {
+            case Message.Chunk chunk -> chunk.lane() == 0;
+            case Message.Cut cut -> cut.backfillLane() == 0;
+            default -> message instanceof Message.Ack || message instanceof Message.Credit;
+        };
+        return riskByMessage.computeIfAbsent(
+                message.label() + (isCommon ? " as ever" : ""),
+                kind -> random.nextBoolean() ? 0 : random.nextDouble(isCommon ? 0.03 : 0.3));
+    }
+
+    private void strike(Connection connection, Message message) {
+        SimulatedPeer peer = world.peer(random.nextBoolean() ? connection.from() : connection.to());
+        Blow blow = blows.get(random.nextInt(blows.size()));
+        world.trace(
+                "storm",
+                "strike",
+                blow + " after " + message.label() + " of " + connection.from() + " to " + connection.to());
+        switch (blow) {
+            case RESET -> connection.reset();
+            case HALF_OPEN -> connection.forget();
+            case DEATH -> faults.die(peer);
+            case WRITE -> world.write(peer);
+            case WISH -> turnover.changeWish(peer);
+            case SCOPE -> turnover.changeScope(peer);
+        }
+    }
+}

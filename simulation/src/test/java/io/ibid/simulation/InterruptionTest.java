@@ -1,0 +1,191 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.Reconciling;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** The application changes its mind, or the link breaks, while a certain message is under way: what storms have found, one by one. */
+class InterruptionTest extends SessionScene {
+    private static final String BIKES = "SELECT * FROM `bikes`";
+    private static final String BOATS = "SELECT * FROM `boats`";
+
+    private void put(SimulatedPeer peer, String collection, String id) {
+        lab.write(peer, t -> Lab.insert(t, collection, id, "x", 1));
+    }
+
+    private void putManyBikes() {
+        lab.write(server, t -> {
+            for (int i = 0; i < 500; i++) {
+                Lab.insert(t, "bikes", "b" + i, "text", "x".repeat(400));
+            }
+        });
+    }
+
+    private void scope(SyncScope scope) {
+        Lab.process(server).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
+    }
+
+    /** Until the next such message has left, and before it arrives. */
+    private void await(SimulatedPeer from, Predicate<Message> awaited) {
+        long endUs = lab.time.nowUs() + 30_000_000;
+        do {
+            assertThat(lab.time.nowUs()).as("nobody says it").isLessThan(endUs);
+            lab.sent.clear();
+            lab.time.runUntil(lab.time.nowUs() + 40);
+        } while (lab.sent.stream()
+                .noneMatch(frame -> frame.from().equals(from.address())
+                        && frame.messages().stream().anyMatch(awaited)));
+    }
+
+    /** Each has a car of its own, and the device is about to dial. */
+    private void strangers() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(), CARS);
+        put(server, "cars", "theirs");
+        put(device, "cars", "own");
+    }
+
+    private void dial() {
+        Lab.process(device).database().sync().connect(server.address());
+    }
+
+    private void theirCarArrives() {
+        lab.run(30_000);
+        assertThat(Lab.knows(device, "cars", "theirs")).isTrue();
+    }
+
+    private static boolean isRanges(Message message) {
+        return message instanceof Message.Recon recon && recon.step() instanceof Reconciling.Ranges;
+    }
+
+    @Test
+    void a_scope_may_open_while_sets_are_compared() {
+        strangers();
+        scope(SyncScope.LOCAL_PEER_ONLY);
+        dial();
+        await(server, InterruptionTest::isRanges);
+        scope(SyncScope.ALL_PEERS);
+        theirCarArrives();
+    }
+
+    @Test
+    void it_may_have_closed_during_the_greeting() {
+        strangers();
+        dial();
+        await(device, Message.Resume.class::isInstance);
+        scope(SyncScope.LOCAL_PEER_ONLY);
+        await(server, InterruptionTest::isRanges);
+        scope(SyncScope.ALL_PEERS);
+        theirCarArrives();
+    }
+
+    @Test
+    void a_download_does_not_go_on_behind_the_documents_of_a_query_that_was_being_compared() {
+        lab = Lab.slow(1_000_000);
+        strangers();
+        putManyBikes();
+        lab.subscribe(device, BIKES);
+        dial();
+        await(server, Message.Chunk.class::isInstance);
+        lab.run(20);
+        lab.network.resetOne();
+        theirCarArrives();
+    }
+
+    @Test
+    void what_was_under_way_when_a_subscription_was_cancelled_comes_with_the_next_one() {
+        connect();
+        lab.begin(server, t -> Lab.insert(t, "cars", "theirs", "x", 1));
+        await(server, Message.Chunk.class::isInstance);
+        lab.unsubscribe(device, CARS);
+        lab.run(2_000);
+        lab.subscribe(device, CARS);
+        theirCarArrives();
+    }
+
+    @Test
+    void so_does_what_was_evicted_just_before_it_was_cancelled() {
+        connect();
+        put(server, "cars", "theirs");
+        lab.run(2_000);
+        lab.begin(device, t -> Lab.evict(t, "cars", "theirs"));
+        await(device, Message.Forget.class::isInstance);
+        lab.unsubscribe(device, CARS);
+        lab.run(2_000);
+        lab.subscribe(device, CARS);
+        theirCarArrives();
+    }
+
+    @Test
+    void a_document_that_was_evicted_on_its_way_to_a_partner_comes_back_in_a_later_session() {
+        server = lab.deviceWithSlowDisk();
+        device = lab.peer(false);
+        lab.start(server, List.of(), CARS);
+        lab.start(device, List.of(server), CARS);
+        put(server, "cars", "theirs");
+        lab.run(20_000);
+        lab.write(device, t -> Lab.set(t, "cars", "theirs", "x", 2));
+        lab.run(10);
+        lab.write(device, t -> Lab.evict(t, "cars", "theirs"));
+        lab.run(20);
+        assertThat(Lab.field(device, "cars", "theirs", "x")).isEqualTo("1");
+
+        lab.network.resetOne();
+        lab.run(60_000);
+
+        assertThat(Lab.field(device, "cars", "theirs", "x")).isEqualTo("2");
+    }
+
+    @Test
+    void a_new_session_does_not_confirm_what_a_download_has_still_to_bring() {
+        lab = Lab.slow(100_000);
+        connect();
+        putManyBikes();
+        lab.subscribe(device, BIKES);
+        lab.run(100);
+        put(server, "bikes", "new");
+        long commit = Lab.head(server);
+        put(server, "cars", "c");
+        lab.run(700);
+        lab.network.resetOne();
+        lab.run(300);
+
+        assertThat(Lab.knows(device, "cars", "c")).isTrue();
+        assertThat(Lab.knows(device, "bikes", "new")).isFalse();
+        assertThat(Judgement.acknowledged(Lab.process(server), device)).isLessThan(commit);
+        lab.run(10_000);
+        assertThat(Judgement.acknowledged(Lab.process(server), device)).isEqualTo(Lab.head(server));
+    }
+
+    @Test
+    void a_new_subscription_does_not_overtake_a_complete_one_on_the_link_to_a_stranger() {
+        lab = Lab.slow(100_000);
+        strangers();
+        putManyBikes();
+        put(server, "boats", "later");
+        lab.subscribe(device, BIKES);
+        lab.start(lab.peer(false), List.of(device));
+        lab.run(1_000);
+        dial();
+        await(server, Message.Chunk.class::isInstance);
+        lab.commits.clear();
+
+        lab.subscribe(device, BOATS);
+        lab.run(10_000);
+
+        assertThat(lab.commits)
+                .filteredOn(line -> line.startsWith("peer-1 unit"))
+                .last()
+                .isEqualTo("peer-1 unit boats/later");
+    }
+}
