@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads all frames of a world and keeps which kinds of messages there were. One thread. */
 final class Seen {
@@ -37,6 +38,7 @@ final class Seen {
     private static final int SESSION_CHANNEL = 0;
 
     private final TreeSet<String> labels = new TreeSet<>();
+    private @Nullable String accusation;
 
     /** Reads the frames of one end of a connection, and hands on their messages. */
     Consumer<byte[]> reader(Consumer<Message> heard) {
@@ -46,10 +48,27 @@ final class Seen {
                 reader.open(frame);
                 for (Message message = reader.next(); message != null; message = reader.next()) {
                     labels.add(message instanceof Message.Reset reset ? "RESET " + reset.reason() : message.label());
+                    if (message instanceof Message.Fault fault && isAccusation(fault)) {
+                        accusation = fault.text();
+                    }
                     heard.accept(message);
                 }
             }
         };
+    }
+
+    /** A greeting that does not come may be the network's fault. */
+    private static boolean isAccusation(Message.Fault fault) {
+        return fault.code().isViolation()
+                && !fault.text().startsWith("no HELLO")
+                && !fault.text().startsWith("no RESUME");
+    }
+
+    /** For worlds in which all are honest. The next session mends the harm, so nothing else would tell. */
+    void requireNobodyAccused() {
+        if (accusation != null) {
+            throw new Violation("I12", "an honest peer was cut off: " + accusation);
+        }
     }
 
     SortedSet<String> labels() {

@@ -50,8 +50,9 @@ final class Storm {
     /** Few peers with many documents, on machines where everything takes long and comes in small pieces. */
     static WorldPlan plan(long seed, int peers, Ablation ablation) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 18);
-        int drawn = random.nextInt(2, 6);
-        Traffic traffic = Traffic.sparse(random);
+        boolean isHectic = random.nextBoolean();
+        int drawn = random.nextInt(2, isHectic ? 4 : 6);
+        Traffic traffic = isHectic ? Traffic.hectic(random) : Traffic.sparse(random);
         Population population =
                 Population.draw(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
         return new WorldPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();

@@ -71,6 +71,30 @@ record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
+    /** Applications that never make up their minds, now and then with documents that take seconds on a slow link. */
+    static Traffic hectic(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b").subList(0, random.nextInt(1, 3)),
+                random.nextInt(1, 3),
+                random.nextInt(4, 20),
+                random.nextLong(2_000, 6_000),
+                random.nextDouble(15, 50),
+                random.nextDouble(0.05, 1),
+                NEVER,
+                random.nextBoolean() ? random.nextDouble(3, 25) : NEVER,
+                random.nextInt(3) == 0 ? random.nextDouble(1, 10) : NEVER,
+                random.nextInt(0, 100),
+                random.nextBoolean() ? random.nextInt(5, 50) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                random.nextInt(3) == 0 ? 20_000 : TEXT_CHARACTERS_MAX);
+    }
+
+    /** How long it may take afterwards until all is quiet and equal. */
+    long calmMs() {
+        return textCharactersMax > TEXT_CHARACTERS_MAX ? 240_000 : 45_000;
+    }
+
     int documents() {
         return collections.size() * tenants * documentsPerTenant;
     }

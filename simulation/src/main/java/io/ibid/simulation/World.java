@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * acknowledged, and quiet.
  */
 public final class World {
-    private static final long CALM_MS = 45_000;
     private static final int CROWD_WATCHED_ONE_IN = 20;
 
     private final WorldPlan plan;
@@ -170,8 +169,11 @@ public final class World {
                 schedule.play(new Stage(this, oracle, random.split()));
             }
             calm();
-            time.runUntil(time.nowUs() + CALM_MS * 1_000);
+            time.runUntil(time.nowUs() + plan.traffic().calmMs() * 1_000);
             secrets.check();
+            if (schedule == null) {
+                seen.requireNobodyAccused();
+            }
             judgement.settled(indexes);
             watching.forEach(Watching::settled);
         } catch (Violation found) {

@@ -108,6 +108,7 @@ class InterruptionTest extends SessionScene {
         lab.begin(server, t -> Lab.insert(t, "cars", "theirs", "x", 1));
         await(server, Message.Chunk.class::isInstance);
         lab.unsubscribe(device, CARS);
+        put(server, "boats", "b");
         lab.run(2_000);
         lab.subscribe(device, CARS);
         theirCarArrives();
@@ -144,6 +145,21 @@ class InterruptionTest extends SessionScene {
         lab.run(60_000);
 
         assertThat(Lab.field(device, "cars", "theirs", "x")).isEqualTo("2");
+    }
+
+    @Test
+    void a_link_on_which_a_ping_waits_for_long_behind_changes_is_not_taken_for_dead() {
+        lab = Lab.slow(10_000);
+        connect();
+        lab.subscribe(device, BIKES);
+        lab.run(1_000);
+        lab.sent.clear();
+
+        putManyBikes();
+        lab.run(60_000);
+
+        assertThat(Lab.knows(device, "bikes", "b499")).isTrue();
+        assertThat(lab.labels()).doesNotContain("HELLO");
     }
 
     @Test

@@ -77,15 +77,12 @@ final class OfferedDownloads {
                 .toList();
     }
 
-    /** The download that a lane goes on with; null when it begins anew, and then what was here of its queries is of no use. */
+    /** The download that a lane goes on with; null when it begins anew. Whatever else was here of its queries is of no use. */
     @Nullable
     Download taken(Message.ResumeOk ok) {
-        if (ok.unfinished() > 0) {
-            Offer offer = byNumber.remove(ok.unfinished());
-            if (offer == null) {
-                throw new ProtocolException("RESUME_OK goes on with a download that was not offered");
-            }
-            return offer.download;
+        Offer taken = byNumber.remove(ok.unfinished());
+        if (taken == null && ok.unfinished() > 0) {
+            throw new ProtocolException("RESUME_OK goes on with a download that was not offered");
         }
         List<Long> begun = new ArrayList<>(ok.queries());
         begun.addAll(ok.returning());
@@ -96,7 +93,7 @@ final class OfferedDownloads {
             }
             return isVoid;
         });
-        return null;
+        return taken == null ? null : taken.download;
     }
 
     /** Those that the supplier has not answered. */

@@ -30,6 +30,7 @@ final class ReceiveLanes {
 
     private final long creditBytes;
 
+    private boolean hasBegunEverything;
     private List<Segment> unit = List.of();
     /** The backfills that are a part of the unit. */
     private List<Download> closed = List.of();
@@ -44,6 +45,12 @@ final class ReceiveLanes {
         ReceiveLane lane = byNumber.get(
                 ok.lane(), number -> lanes.apply(credits.get(number, any -> new CreditWindow(creditBytes))));
         lane.open(ok);
+        if (lane.queries().contains(Message.Query.EVERYTHING)) {
+            if (hasBegunEverything) {
+                lane.mustBeginAgain(); // it brings only the collections whose scope has opened
+            }
+            hasBegunEverything = true;
+        }
         return lane;
     }
 

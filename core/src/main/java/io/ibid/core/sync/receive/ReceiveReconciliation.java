@@ -116,7 +116,7 @@ final class ReceiveReconciliation {
 
     /** The supplier begins these queries from nothing. */
     void open(Message.ResumeOk ok) {
-        waiting.addAll(ok.queries());
+        ok.queries().stream().filter(queries::has).forEach(waiting::add);
         theirDocuments = ok.documents();
         if (ok.queries().stream().anyMatch(this::canBeLeft)) {
             stocktakingsAwaited++;

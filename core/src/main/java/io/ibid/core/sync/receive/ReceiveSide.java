@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * One direction of a session, seen from the end that wants the changes. It says what it wants and where it stands, stages what comes,
@@ -45,6 +45,7 @@ public final class ReceiveSide {
     private boolean resuming;
     private boolean resumed;
     private boolean holdsBack;
+    private boolean beganWithoutToken;
     private boolean closed;
     private final UnitApplication application;
     private final Granting granting;
@@ -81,35 +82,46 @@ public final class ReceiveSide {
 
     // ---- beginning
 
-    /** Reads the token and what was evicted since, off the loop since that is a scan, then says where we stand. */
+    /** Reads the token and what was evicted since, then says where we stand. */
     public void start() {
         resuming = true;
         host.downloads().met(partner.storeId(), session);
         Published published = host.published();
-        long head = published.commitId();
         ResumeToken found = tokens.load(published);
-        List<DocumentKey> evicted = new ArrayList<>();
-        host.env()
-                .offload()
-                .run(
-                        () -> {
-                            if (found != null) {
-                                evicted.addAll(published.evictedAfter(found.asOf(), FORGET_DOCUMENTS_MAX + 1));
-                            }
-                        },
-                        failure -> {
-                            published.close();
-                            if (!closed) {
-                                session.event(() -> resume(evicted, head, failure));
-                            }
-                        });
+        beganWithoutToken = found == null || found.commit() == 0;
+        readEvictions(published, found == null ? Long.MAX_VALUE : found.asOf(), this::resume);
     }
 
-    private void resume(List<DocumentKey> evicted, long head, @Nullable Throwable failure) {
-        if (failure != null) {
-            session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
-            return;
+    /** The partner goes on with a download of ours. We may have evicted what it holds of that, and without a token RESUME says nothing of it. */
+    public void partnerCarriesOn() {
+        if (beganWithoutToken) {
+            readEvictions(host.published(), 0, evicted -> {
+                forgetting.add(evicted, 1);
+                forget();
+            });
         }
+    }
+
+    /** Off the loop, since it is a scan. Closes the snapshot. */
+    private void readEvictions(Published published, long after, Consumer<List<DocumentKey>> then) {
+        long head = published.commitId();
+        List<DocumentKey> evicted = new ArrayList<>();
+        Runnable scan = () ->
+                evicted.addAll(after < head ? published.evictedAfter(after, FORGET_DOCUMENTS_MAX + 1) : List.of());
+        host.env().offload().run(scan, failure -> {
+            published.close();
+            session.event(() -> {
+                if (failure != null) {
+                    session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
+                } else if (!closed) {
+                    tokens.evicted(evicted.isEmpty() ? 0 : head);
+                    then.accept(evicted);
+                }
+            });
+        });
+    }
+
+    private void resume(List<DocumentKey> evicted) {
         resuming = false;
         resumed = true;
         SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
@@ -117,8 +129,6 @@ public final class ReceiveSide {
         if (evicted.size() > FORGET_DOCUMENTS_MAX) {
             tokens.voided();
             reconciliation.offerSurplus(List.of());
-        } else if (!evicted.isEmpty()) {
-            tokens.evicted(head);
         }
         early.applied();
         ResumeToken from = tokens.current();

@@ -16,7 +16,12 @@ record Directions(SupplySide supply, ReceiveSide receive) {
     void on(Message message) {
         switch (message) {
             case Message.Subs m -> supply.on(m);
-            case Message.Resume m -> supply.on(m);
+            case Message.Resume m -> {
+                supply.on(m);
+                if (!m.unfinished().isEmpty()) {
+                    receive.partnerCarriesOn();
+                }
+            }
             case Message.Ack m -> supply.on(m);
             case Message.Need m -> supply.on(m);
             case Message.Forget m -> supply.on(m);

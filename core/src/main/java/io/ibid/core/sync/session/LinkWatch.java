@@ -9,6 +9,7 @@ final class LinkWatch {
     private final long startedMs;
     private long receivedMs;
     private long askedMs;
+    private long sentMs;
 
     LinkWatch(long nowMs) {
         startedMs = nowMs;
@@ -32,6 +33,11 @@ final class LinkWatch {
         receivedMs = nowMs;
     }
 
+    /** A frame has left. */
+    void sent(long nowMs) {
+        sentMs = nowMs;
+    }
+
     Verdict look(long nowMs, boolean isGreeted, boolean isResumed) {
         if (!isGreeted && nowMs - startedMs >= GREETING_MS) {
             return new Verdict.Rude("no HELLO within " + GREETING_MS + " ms");
@@ -43,7 +49,9 @@ final class LinkWatch {
         if (silentMs >= DEAD_AFTER_MS) {
             return new Verdict.Dead("silent for " + silentMs + " ms");
         }
-        boolean asks = isGreeted && silentMs >= PING_AFTER_MS && nowMs - askedMs >= PING_AFTER_MS;
+        // Who only listens must speak up too: on a slow link the partner's question waits behind all that it has sent.
+        boolean asks =
+                isGreeted && Math.max(silentMs, nowMs - sentMs) >= PING_AFTER_MS && nowMs - askedMs >= PING_AFTER_MS;
         if (asks) {
             askedMs = nowMs;
         }

@@ -244,6 +244,7 @@ public final class Session implements Link.Handler, Conversation {
 
     private void flush() {
         if (out.size() > 0 && !ended) {
+            linkWatch.sent(now());
             link.send(out.take(), compresses);
         }
     }
