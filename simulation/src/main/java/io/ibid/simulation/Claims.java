@@ -17,7 +17,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is promised to whom, computed from what the world has done and never from what a database says of itself.
+ * What is promised to whom, computed from what the world has done. Of a database it believes only which subscriptions it calls complete.
  *
  * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has wanted them from the
  * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only

@@ -5,6 +5,9 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -48,10 +51,22 @@ final class Secrets {
     /** A commit was published. */
     void published(int peer, Commit commit) {
         for (Touch touch : commit.touched()) {
-            Record record = commit.after().record(touch.key());
-            if (record != null) {
-                marks(record).forEach(mark -> learn(peer, touch.key().collection(), mark));
+            learn(peer, commit.after().record(touch.key()));
+        }
+    }
+
+    /** A crash may have left commits that were never published. */
+    void started(int peer, Published state) {
+        try (ChangeScan scan = state.changes(null, 0, null)) {
+            for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
+                learn(peer, state.record(entry.key()));
             }
+        }
+    }
+
+    private void learn(int peer, @Nullable Record record) {
+        if (record != null) {
+            marks(record).forEach(mark -> learn(peer, record.key().collection(), mark));
         }
     }
 

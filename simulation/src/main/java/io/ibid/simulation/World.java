@@ -264,6 +264,7 @@ public final class World {
         try (Published state = process.database().published()) {
             trace.add(peer.address(), "start", "at commit " + state.commitId() + " " + claims.wished(number));
             judgement.started(number, state);
+            secrets.started(number, state);
             if (peer.takeRestored()) {
                 oracle.restored(number, state);
             } else {

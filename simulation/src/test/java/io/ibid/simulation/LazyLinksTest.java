@@ -101,6 +101,23 @@ class LazyLinksTest extends SessionScene {
         }
     }
 
+    /** Each answer to a NEED comes with word of newer changes. */
+    @Test
+    void it_comes_although_the_changes_never_pause() {
+        for (int away = 0; away < 3; away++) {
+            lab = new Lab();
+            triangle();
+            lab.peers.get(away).die(true);
+            String first = "c" + (written + 1);
+
+            for (int i = 0; i < 60; i++) {
+                insert(lab.peers.get((away + 1) % 3));
+            }
+
+            assertThat(Lab.knows(lab.peers.get((away + 2) % 3), "cars", first)).isTrue();
+        }
+    }
+
     @Test
     void when_the_one_that_sends_is_gone_another_one_does() {
         triangle();

@@ -76,9 +76,9 @@ class WorldTest {
         run(0, 99, Climate.STORMY);
     }
 
-    /** Storms that once broke a promise; docs/verification.md says how. */
+    /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. */
     @ParameterizedTest
-    @ValueSource(longs = {137, 782, 1_133, 3_491, 4_792, 6_754, 7_550, 9_313, 11_917, 13_723, 15_239, 17_097, 17_660})
+    @ValueSource(longs = {299, 388, 733, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
     void what_a_storm_once_broke_stays_mended(long seed) {
         run(seed, seed, Climate.STORMY);
     }

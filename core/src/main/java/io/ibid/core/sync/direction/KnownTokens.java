@@ -32,15 +32,6 @@ public final class KnownTokens {
         bySupplier.put(supplier, token);
     }
 
-    /** Whether one of the queries is complete by another supplier and not by this one. */
-    public boolean hasMore(StoreId supplier, SortedSet<QueryKey> queries) {
-        ResumeToken here = bySupplier.get(supplier);
-        return bySupplier.values().stream()
-                .flatMap(token -> token.complete().stream())
-                .anyMatch(query -> queries.contains(query)
-                        && (here == null || !here.complete().contains(query)));
-    }
-
     /** The queries that are complete by some supplier. */
     public SortedSet<QueryKey> complete() {
         SortedSet<QueryKey> complete = new TreeSet<>();

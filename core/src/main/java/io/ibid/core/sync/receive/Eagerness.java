@@ -92,8 +92,10 @@ final class Eagerness implements EagerLinks.Link {
         }
         isWaiting = false;
         isPatient = true;
+        // With what was asked for comes word of newer changes: while they go on, the unit would never be whole.
+        misses += hasMissed ? 1 : 0;
         hasMissed = isLazy;
-        if (isLazy && misses + 1 == MISSES_MAX) {
+        if (isLazy && misses + 1 >= MISSES_MAX) {
             hasMissed = false;
             misses = 0;
             eagerUntilMs = nowMs() + pauseMs;

@@ -93,11 +93,15 @@ final class EarlyView {
         }
     }
 
+    /** Not while something is behind here that another supplier has completed, or an earlier session has or is about to. */
     private boolean mayShow() {
-        SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
+        SortedSet<QueryKey> behind = queries.keys(host.wantedOf(partner));
+        behind.removeIf(tokens::isComplete);
         return ablation.has(Ablation.Switch.PROGMULTI)
                 || (host.downloads().preview().isFreeFor(partner.storeId())
-                        && !host.downloads().tokens().hasMore(partner.storeId(), wanted));
+                        && !host.downloads().isApplying(partner.storeId())
+                        && Collections.disjoint(
+                                behind, host.downloads().tokens().complete()));
     }
 
     private void show(ReceiveLane lane, List<Segment> ready) {
