@@ -67,7 +67,7 @@ final class Judgement {
     /** Notes for which of its wishes the peer shows something of the supplier's. */
     void supplied(int peer, Published state, StoreId supplier) {
         Token stored = state.token(supplier);
-        if (stored != null) {
+        if (stored != null && plan.changesWishes()) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
             ResumeToken.Partial partial = token.partial();
             oracle.claims()

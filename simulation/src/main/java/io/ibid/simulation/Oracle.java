@@ -83,7 +83,7 @@ final class Oracle {
                 }
                 case Change.Write write -> {
                     VersionVector before = head.vv(write.key());
-                    Dot dot = newDot(before, write.delta().vv());
+                    Dot dot = Written.newDot(before, write.delta().vv());
                     claims.written(peer, write.key(), head.record(write.key()), write.delta());
                     truth.computeIfAbsent(write.key(), fresh -> new Document()).merge(write.delta(), 1, Ablation.NONE);
                     boolean deletes = Written.isDeletion(write.delta());
@@ -130,24 +130,6 @@ final class Oracle {
     private boolean isTorn(DocumentKey key, VersionVector before, boolean deletes) {
         return byDocument.getOrDefault(key, List.of()).stream()
                 .anyMatch(other -> (deletes || other.deleted().contains(key)) && !before.covers(other.dot(key)));
-    }
-
-    /** Null for an INITIAL document: it is one event whoever brings it in, and belongs to nobody's transaction. */
-    private static @Nullable Dot newDot(VersionVector before, VersionVector after) {
-        boolean isInitial = false;
-        for (int i = 0; i < after.size(); i++) {
-            Dot dot = new Dot(after.hlc(i), after.actor(i));
-            if (!before.covers(dot)) {
-                if (!dot.actor().isInitial()) {
-                    return dot;
-                }
-                isInitial = true;
-            }
-        }
-        if (isInitial) {
-            return null;
-        }
-        throw new Violation("I7", "a local write whose dot was known before");
     }
 
     /** What the peer's readers have been shown, what is visible at its head besides, and what all that depends on. */

@@ -287,7 +287,9 @@ public final class World {
         StoreId origin = commit.origin();
         if (origin != null && plan.schedule() == null) {
             judgement.supplied(peer.number(), commit.after(), origin);
-            judgement.tokenHolds(peer.number(), commit.after(), origin);
+            if (plan.isStormy()) {
+                judgement.tokenHolds(peer.number(), commit.after(), origin);
+            }
         }
         oracle.published(peer.number(), commit);
         if (!plan.isCrowd()) {

@@ -77,6 +77,10 @@ record WorldPlan(
         return peers() > CROWD;
     }
 
+    boolean changesWishes() {
+        return isStormy || traffic.wishesPerSecond() > Traffic.NEVER;
+    }
+
     int peers() {
         return population.size();
     }

@@ -7,6 +7,7 @@ import io.ibid.core.store.record.DocumentKey;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction.
@@ -47,5 +48,23 @@ record Written(
             }
         }
         return delta.complete();
+    }
+
+    /** Null for an INITIAL document: it is one event whoever brings it in, and belongs to nobody's transaction. */
+    static @Nullable Dot newDot(VersionVector before, VersionVector after) {
+        boolean isInitial = false;
+        for (int i = 0; i < after.size(); i++) {
+            Dot dot = new Dot(after.hlc(i), after.actor(i));
+            if (!before.covers(dot)) {
+                if (!dot.actor().isInitial()) {
+                    return dot;
+                }
+                isInitial = true;
+            }
+        }
+        if (isInitial) {
+            return null;
+        }
+        throw new Violation("I7", "a local write whose dot was known before");
     }
 }

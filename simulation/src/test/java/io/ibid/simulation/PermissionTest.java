@@ -3,6 +3,8 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.sync.wire.Message;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A peer that loses the right to a document and gets it back, with other delays, disks and crashes each time. */
@@ -20,5 +22,25 @@ class PermissionTest {
                     assertThat(report.messages()).as("seed %d", report.seed()).contains("RESET FILTER");
                     return true;
                 });
+    }
+
+    @Test
+    void an_eviction_is_not_told_to_who_may_not_know_of_the_document() {
+        Lab lab = new Lab();
+        SimulatedPeer server = lab.peer(true);
+        server.guard(new Forbidden(Stage.key("secret"), null, server.peerKey()));
+        lab.start(server, List.of());
+        lab.start(lab.peer(false), List.of(server));
+        List<String> ids = List.of("t0-secret", "t0-open");
+        lab.write(server, t -> ids.forEach(id -> Lab.insert(t, Stage.COLLECTION, id)));
+        lab.run(1_000);
+
+        lab.write(server, t -> ids.forEach(id -> Lab.evict(t, Stage.COLLECTION, id)));
+        lab.run(1_000);
+
+        assertThat(lab.sent)
+                .flatMap(Lab.Sent::messages)
+                .filteredOn(Message.Forget.class::isInstance)
+                .containsExactly(new Message.Forget(1, List.of(Stage.key("open"))));
     }
 }

@@ -96,7 +96,7 @@ public final class ReceiveSide {
     public void partnerCarriesOn() {
         if (beganWithoutToken) {
             readEvictions(host.published(), 0, evicted -> {
-                forgetting.add(evicted, 1);
+                forgetting.add(nameable(evicted), 1);
                 forget();
             });
         }
@@ -143,7 +143,7 @@ public final class ReceiveSide {
             session.send(
                     new Message.Resume(partner.storeId(), 0, 0, List.of(), Message.NO_TAGS, List.of(), unfinished));
         } else {
-            List<DocumentKey> forgotten = host.ablation().has(Ablation.Switch.NOFORGET) ? List.of() : evicted;
+            List<DocumentKey> forgotten = host.ablation().has(Ablation.Switch.NOFORGET) ? List.of() : nameable(evicted);
             int fit = Forgetting.fitting(forgotten);
             session.send(new Message.Resume(
                     partner.storeId(),
@@ -171,8 +171,7 @@ public final class ReceiveSide {
             List<SubscriptionQuery> wanted = host.wantedOf(partner);
             tokens.wanted(queries.keys(wanted));
             List<SubscriptionQuery> asked = queries.askedOf(wanted);
-            // A new query would have a lane of its own, and could bring something before what that depends on in a
-            // complete one.
+            // On a lane of its own a new query could overtake what it depends on in a complete one.
             holdsBack = (!lanes.isOpen() || lanes.isDownloading()) && tokens.isBehindOthers(queries.keys(asked));
             Message.Subs subs = queries.update(holdsBack ? asked : wanted, tokens.current());
             if (!subs.added().isEmpty() || !subs.removed().isEmpty()) {
@@ -296,11 +295,19 @@ public final class ReceiveSide {
             }
         }
         if (!evicted.isEmpty()) {
-            forgetting.add(evicted, commit.id());
+            forgetting.add(nameable(evicted), commit.id());
             tokens.evicted(commit.id());
             lanes.mustBeginAgain();
             forget();
         }
+    }
+
+    /** Who may neither read nor write a document must not learn its id. */
+    private List<DocumentKey> nameable(List<DocumentKey> documents) {
+        return documents.stream()
+                .filter(key ->
+                        host.access().mayRead(partner, key) || host.access().mayWrite(partner, key))
+                .toList();
     }
 
     private void forget() {
