@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --seed 42 --peers 5 --trace",
             "  ./ibid simulate --seeds 1..1000 --storm",
             "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it leaves a rule out",
-            "  ./ibid simulate --long                             5000 worlds, and a large one: ten minutes on two cores"
+            "  ./ibid simulate --long                             5000 worlds, and a large one: 10 to 15 minutes on 2 cores"
         })
 final class SimulateCommand implements Callable<Integer> {
     /** Histories of a single document before each world: they show what is wrong although all agree on it. */

@@ -3,7 +3,7 @@ package io.ibid.bench.sync;
 import io.ibid.bench.Benchmark;
 import java.util.List;
 
-/** The rows {@code sync/*}. */
+/** The rows {@code sync/*} between two processes. */
 public final class SyncBenchmarks {
 
     private static final int DOCUMENTS = 10_000;

@@ -22,17 +22,17 @@ class WireBenchmarksTest {
     void the_rows_have_the_names_that_scripts_ask_for() {
         assertThat(WireBenchmarks.all().stream().map(Benchmark::name))
                 .containsExactly(
+                        "sync/five-hops",
+                        "sync/sustained-updates",
+                        "sync/hundred-peers",
                         "wire/one-field",
                         "wire/return",
                         "wire/scan",
                         "wire/equal-sets",
                         "wire/differences",
-                        "wire/five-hops",
                         "wire/mesh",
                         "wire/metadata",
                         "wire/growth",
-                        "wire/sustained-updates",
-                        "wire/hundred-peers",
                         "wire/idle-session");
     }
 
