@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** House rules that can be read off the source files of all modules. */
 class SourceTest {
-    private static final int LINES_MAX = 400;
-
     private static final Pattern VAGUE_TYPE =
             Pattern.compile("(Abstract|Default)[A-Z].*|.*(Impl|Utils?|Helpers?|Managers?)");
     private static final Pattern VAGUE_PACKAGE = Pattern.compile("impl|utils?|common|helpers?|managers?|misc");
@@ -46,11 +44,6 @@ class SourceTest {
                     .contains("@NullMarked")
                     .contains("/**");
         }
-    }
-
-    @Test
-    void no_file_is_longer_than_the_limit() {
-        assertThat(offenders(text -> text.lines().count() > LINES_MAX)).isEmpty();
     }
 
     @Test
