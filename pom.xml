@@ -146,7 +146,7 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-requires-automatic,-exports,-serial</arg>
+            <arg>-Xlint:all,-try,-processing,-requires-automatic,-exports,-serial</arg>
             <arg>${ibid.warnings}</arg>
           </compilerArgs>
         </configuration>

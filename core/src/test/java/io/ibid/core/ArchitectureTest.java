@@ -33,11 +33,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
-    /** Each package of the core and the packages that it may import, besides itself and {@code error}. */
+    /** Each package of the core and the packages that it may import, besides itself, {@code error} and {@code threshold}. */
     private static final TreeMap<String, List<String>> IMPORTS = new TreeMap<>();
 
     static {
         IMPORTS.put("error", List.of());
+        IMPORTS.put("threshold", List.of());
         IMPORTS.put("value", List.of());
         IMPORTS.put("storage", List.of());
         IMPORTS.put("env", List.of("storage"));
@@ -113,6 +114,7 @@ class ArchitectureTest {
         TreeSet<String> allowed = new TreeSet<>(IMPORTS.get(name));
         allowed.add(name);
         allowed.add("error");
+        allowed.add("threshold");
         String[] patterns = allowed.stream().map(target -> ROOT + target + "..").toArray(String[]::new);
         classes()
                 .that()

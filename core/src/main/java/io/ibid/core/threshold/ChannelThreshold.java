@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of the channels beside sync: attachments, presence and remote queries. */
+public enum ChannelThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    ChannelThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of the journal, RocksDB, the folder and its check. */
+public enum DiskThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    DiskThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of values, statements, index scans, caches and observers. */
+public enum QueryThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    QueryThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of the HTTP server. */
+public enum ServerThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    ServerThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of documents, transactions and commits. */
+public enum StoreThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    StoreThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,17 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of sync sessions. */
+public enum SyncThreshold implements Threshold {
+    ;
+
+    private final Range range;
+
+    SyncThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

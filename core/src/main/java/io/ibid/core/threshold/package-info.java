@@ -1,0 +1,15 @@
+/**
+ * Every size, count and time at which Ibid takes another code path or refuses something.
+ *
+ * <p>A fault beyond a threshold stays hidden as long as no test crosses it, and few tests can afford 100,000 documents or a day of
+ * waiting. So code does not compare against constants. It asks a {@link io.ibid.core.threshold.Threshold}, which a test can shrink
+ * with a {@link io.ibid.core.threshold.Tuning}, and which reports each comparison to a {@link
+ * io.ibid.core.threshold.ThresholdCoverage}. Each enum in this package lists the thresholds of one area, and has a test that fails
+ * when one side of a threshold is never reached.
+ *
+ * <p>Production code never installs a tuning. The reasons for this design are in docs/decisions/thresholds.md.
+ */
+@NullMarked
+package io.ibid.core.threshold;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.ibid.core.threshold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class TuningTest {
+    private record Sample(String name, Threshold.Range range) implements Threshold {}
+
+    private static final Threshold ROWS = new Sample("ROWS", Threshold.Range.tunable(100, 1, 4));
+
+    @Test
+    void a_tuning_holds_until_its_scope_ends() {
+        try (Tuning.Scope scope = Tuning.production().with(ROWS, 3).install()) {
+            assertThat(ROWS.isExceededBy(3)).isFalse();
+            assertThat(ROWS.isReachedBy(3)).isTrue();
+            assertThat(ROWS.cap(4)).isEqualTo(3);
+        }
+        assertThat(ROWS.value()).isEqualTo(100);
+    }
+
+    @Test
+    void the_coverage_names_the_side_that_was_never_reached() {
+        ThresholdCoverage coverage = new ThresholdCoverage();
+        try (Tuning.Scope scope = Tuning.production().recordingTo(coverage).install()) {
+            assertThat(ROWS.value()).isEqualTo(100);
+            assertThat(coverage.gaps(ROWS)).containsExactly("ROWS was never asked");
+            assertThat(ROWS.isExceededBy(101)).isTrue();
+            assertThat(coverage.gaps(ROWS)).containsExactly("ROWS was always crossed");
+            assertThat(ROWS.isExceededBy(100)).isFalse();
+        }
+        assertThat(coverage.gaps(ROWS)).isEmpty();
+    }
+
+    @Test
+    void names_are_unique_across_areas() {
+        assertThat(Tuning.allThresholds()).extracting(Threshold::name).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_seed_always_draws_the_same_values_from_the_tiny_ranges() {
+        for (long seed = 0; seed < 50; seed++) {
+            Tuning tuning = Tuning.tiny(seed);
+            assertThat(tuning).hasToString(Tuning.tiny(seed).toString());
+            for (Threshold threshold : Tuning.allThresholds()) {
+                Threshold.Range range = threshold.range();
+                assertThat(tuning.valueOf(threshold))
+                        .as(threshold.name())
+                        .matches(value ->
+                                value == range.production() || value >= range.tinyMin() && value <= range.tinyMax());
+            }
+        }
+    }
+}
