@@ -4,6 +4,7 @@ package io.ibid.core.threshold;
 public enum ChannelThreshold implements Threshold {
     ;
 
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;
 
     ChannelThreshold(Range range) {

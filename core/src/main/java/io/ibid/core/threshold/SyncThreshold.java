@@ -4,6 +4,7 @@ package io.ibid.core.threshold;
 public enum SyncThreshold implements Threshold {
     ;
 
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;
 
     SyncThreshold(Range range) {

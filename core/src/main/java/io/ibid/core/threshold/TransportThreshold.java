@@ -4,6 +4,7 @@ package io.ibid.core.threshold;
 public enum TransportThreshold implements Threshold {
     ;
 
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;
 
     TransportThreshold(Range range) {
