@@ -1,5 +1,6 @@
 package io.ibid.core.crdt;
 
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -120,7 +121,7 @@ public final class CellCodec {
     }
 
     public static Path readPath(ByteReader in) {
-        int depth = in.varint(SlotKey.DEPTH_MAX);
+        int depth = in.varint(StoreThreshold.FIELD_PATH_KEYS.intValue());
         List<String> keys = new ArrayList<>(depth);
         for (int i = 0; i < depth; i++) {
             keys.add(in.text());

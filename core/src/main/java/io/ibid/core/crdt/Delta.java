@@ -1,5 +1,6 @@
 package io.ibid.core.crdt;
 
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Path;
 import java.util.Collections;
@@ -64,7 +65,7 @@ public record Delta(
         require(complete ? floor.isEmpty() : reap.isAtMost(floor), "a floor that does not fit the reaped events");
         epochs.forEach((path, epoch) -> {
             require(
-                    path.depth() > 0 && path.depth() <= SlotKey.DEPTH_MAX,
+                    path.depth() > 0 && !StoreThreshold.FIELD_PATH_KEYS.isExceededBy(path.depth()),
                     "an epoch at a path of " + path.depth() + " keys");
             require(epoch.hlc() != 0 && vv.covers(epoch), "a counter epoch that is not in the version vector");
         });
@@ -78,7 +79,7 @@ public record Delta(
 
     private void requireValid(SlotKey key, Slot slot) {
         require(
-                key.path().depth() <= SlotKey.DEPTH_MAX,
+                !StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth()),
                 "a slot at a path of " + key.path().depth() + " keys");
         for (int i = 0; i < slot.size(); i++) {
             Cell cell = slot.cell(i);

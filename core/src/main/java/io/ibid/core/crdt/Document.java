@@ -1,6 +1,7 @@
 package io.ibid.core.crdt;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -217,8 +218,9 @@ public final class Document {
         int reaped = 0;
         while (reaped < tombs.size()) {
             Slot slot = slots.slot(tombs.get(reaped));
-            if (tombs.size() - reaped <= keep
-                    && HybridClock.milliseconds(newest(slot).hlc()) >= beforeMs) {
+            if (!StoreThreshold.KEPT_FIELD_REMOVALS.observe(tombs.size() - reaped > keep)
+                    && !StoreThreshold.KEPT_FIELD_REMOVAL_MS.observe(
+                            HybridClock.milliseconds(newest(slot).hlc()) < beforeMs)) {
                 break;
             }
             kept[tombs.get(reaped)] = false;

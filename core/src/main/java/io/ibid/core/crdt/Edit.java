@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The document is changed at once; {@link #delta()} is the change, for the log and for other replicas.
  */
 public final class Edit implements FieldWriter {
-
-    /** UNSET of a map with more fields than this leaves no cells behind, it is remembered like a DELETE. */
-    public static final int TOMBS_MAX = 16;
 
     /** The time of every INITIAL event: before everything else. */
     public static final long INITIAL_HLC = 1;
@@ -239,7 +237,7 @@ public final class Edit implements FieldWriter {
         if (live == 0) {
             return false;
         }
-        remove(first, removed, live > TOMBS_MAX);
+        remove(first, removed, StoreThreshold.UNSET_MARKED_FIELDS.isExceededBy(live));
         return true;
     }
 
@@ -325,11 +323,11 @@ public final class Edit implements FieldWriter {
     }
 
     private static void checkDepth(Path path) {
-        if (path.depth() == 0 || path.depth() > SlotKey.DEPTH_MAX) {
+        if (path.depth() == 0 || StoreThreshold.FIELD_PATH_KEYS.isExceededBy(path.depth())) {
             throw new IbidException(
                     ErrorCode.STORE_CRDT,
-                    "field path of " + path.depth() + " keys, where 1 to " + SlotKey.DEPTH_MAX + " are possible: '"
-                            + path + "'");
+                    "field path of " + path.depth() + " keys, where 1 to " + StoreThreshold.FIELD_PATH_KEYS.value()
+                            + " are possible: '" + path + "'");
         }
     }
 }

@@ -7,7 +7,7 @@ import io.ibid.core.value.Value;
  * Takes the typed fields of an inserted document one by one, in any order: an {@link Edit} writes them, an
  * {@link InitialContent} collects them.
  *
- * <p>Every path has 1 to {@link SlotKey#DEPTH_MAX} keys; a deeper one is refused with {@code store/crdt}.
+ * <p>Every path has 1 to {@code FIELD_PATH_KEYS} keys; a deeper one is refused with {@code store/crdt}.
  */
 public sealed interface FieldWriter permits Edit, InitialContent {
 

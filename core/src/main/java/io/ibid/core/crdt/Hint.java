@@ -1,5 +1,6 @@
 package io.ibid.core.crdt;
 
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
@@ -7,12 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a deleted document's last values were, so that its tombstone still finds the way to those whose subscription decides on
- * them. At most {@link #BYTES_MAX} bytes; a field that does not fit is left out, and predicates on it stay undecided. Immutable.
+ * them. At most {@link StoreThreshold#TOMBSTONE_HINT_BYTES}; a field that does not fit is left out, and predicates on it stay undecided. Immutable.
  */
 public record Hint(Value.Struct fields) {
-
-    /** Greatest length of the fields as canonical CBOR. */
-    public static final int BYTES_MAX = 64;
 
     /** As many of the scalar fields as fit, by name; null when none does. */
     public static @Nullable Hint of(Value.Struct candidates) {
@@ -20,7 +18,7 @@ public record Hint(Value.Struct fields) {
         for (int i = 0; i < candidates.size(); i++) {
             if (isScalar(candidates.value(i))) {
                 Value.Struct more = with(fields, candidates.name(i), candidates.value(i));
-                fields = Cbor.encode(more).length <= BYTES_MAX ? more : fields;
+                fields = StoreThreshold.TOMBSTONE_HINT_BYTES.isExceededBy(Cbor.encode(more).length) ? fields : more;
             }
         }
         return fields.isEmpty() ? null : new Hint(fields);

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record SlotKey(Path path, @Nullable FieldType type) implements Comparable<SlotKey> {
 
-    /** Greatest number of keys in a path. */
-    public static final int DEPTH_MAX = 64;
-
     /** Live while somebody's INSERT of the document is not deleted. */
     public static final SlotKey EXIST = new SlotKey(Path.ROOT, null);
 

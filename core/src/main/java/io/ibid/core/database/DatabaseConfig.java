@@ -8,6 +8,7 @@ import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.direction.SyncConfig;
 import io.ibid.core.sync.partner.Access;
+import io.ibid.core.threshold.StoreThreshold;
 
 /**
  * How a database is opened.
@@ -18,7 +19,6 @@ import io.ibid.core.sync.partner.Access;
  */
 public record DatabaseConfig(
         StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync, Access access) {
-    private static final long CHAIN_COMMITS = 65_536;
     private static final long HOUR_MS = 3_600_000;
 
     /** How many hours the settings say that tombstones are kept; 0 for ever. */
@@ -35,6 +35,6 @@ public record DatabaseConfig(
         return new Reaper.Rule(
                 tombstoneHours == 0 ? -1 : Math.min(tombstoneHours, Long.MAX_VALUE / HOUR_MS) * HOUR_MS,
                 Math.toIntExact(parameters.current().get(Catalogue.TOMBSTONE_REAP_BATCH_SIZE)),
-                sync.isServer() ? Long.MAX_VALUE : CHAIN_COMMITS);
+                sync.isServer() ? Long.MAX_VALUE : StoreThreshold.KEPT_CHAIN_COMMITS.value());
     }
 }

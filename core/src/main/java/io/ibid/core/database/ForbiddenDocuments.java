@@ -15,6 +15,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,7 +30,6 @@ final class ForbiddenDocuments {
     private static final Logger log = Logs.of(ForbiddenDocuments.class);
 
     private static final long LOOK_EVERY_MS = 10_000;
-    private static final int EVICTED_AT_ONCE_MAX = 1_000;
 
     private final Database database;
     private final Env env;
@@ -82,7 +82,7 @@ final class ForbiddenDocuments {
                     if (entry.commit() <= serverHas && isSent.test(entry.key())) {
                         found.add(entry.key());
                     }
-                    if (found.size() == EVICTED_AT_ONCE_MAX) {
+                    if (StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(found.size())) {
                         break;
                     }
                 }

@@ -8,6 +8,7 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.partner.StoredTokens;
+import io.ibid.core.threshold.StoreThreshold;
 import org.slf4j.Logger;
 
 /**
@@ -17,7 +18,6 @@ import org.slf4j.Logger;
 final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
 
-    private static final long FIRST_AFTER_MS = 60_000;
     private static final long DAY_MS = 24 * 3_600_000L;
 
     private final Database database;
@@ -33,7 +33,10 @@ final class Housekeeping {
 
     /** From now on it runs by itself. */
     void start() {
-        timers.after(FIRST_AFTER_MS, this::run);
+        timers.after(StoreThreshold.FIRST_PURGE_MS.startTimer(), () -> {
+            StoreThreshold.FIRST_PURGE_MS.expired();
+            run();
+        });
     }
 
     private void run() {

@@ -29,7 +29,7 @@ public final class Indexing {
     /** Who waits for the end of a build, by the number of the index. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
-    private int stepMax = IndexWork.STEP_MAX;
+    private int stepMax = Integer.MAX_VALUE;
     private boolean working;
     private boolean stopped;
 

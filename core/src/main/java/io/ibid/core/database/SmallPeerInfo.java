@@ -16,10 +16,12 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,8 +37,6 @@ public final class SmallPeerInfo {
     private static final Logger log = Logs.of(SmallPeerInfo.class);
 
     private static final long GATHER_MS = 1_000;
-    private static final int COLLECTIONS_MAX = 32;
-    private static final int SUBSCRIPTIONS_MAX = 16;
 
     /** Names in the document, and in {@code system:system_info}. */
     private static final String[][] DISK_USAGE = {
@@ -201,9 +201,11 @@ public final class SmallPeerInfo {
 
     private static Value documents(SortedMap<String, Value> figures) {
         Value.Struct.Builder counts = Value.Struct.builder();
-        figures.tailMap(DOCUMENTS).entrySet().stream()
+        List<Map.Entry<String, Value>> collections = figures.tailMap(DOCUMENTS).entrySet().stream()
                 .takeWhile(figure -> figure.getKey().startsWith(DOCUMENTS))
-                .limit(COLLECTIONS_MAX)
+                .toList();
+        collections.stream()
+                .limit(StoreThreshold.PEER_INFO_COLLECTIONS.cap(collections.size()))
                 .forEach(figure -> counts.put(
                         figure.getKey()
                                 .substring(DOCUMENTS.length(), figure.getKey().length() - 1),
@@ -212,8 +214,9 @@ public final class SmallPeerInfo {
     }
 
     private static Value subscriptions(Source source) {
-        return new Value.Array(rows(source, "sync_subscriptions").stream()
-                .limit(SUBSCRIPTIONS_MAX)
+        List<Value.Struct> subscriptions = rows(source, "sync_subscriptions");
+        return new Value.Array(subscriptions.stream()
+                .limit(StoreThreshold.PEER_INFO_SUBSCRIPTIONS.cap(subscriptions.size()))
                 .map(row -> row.get("query"))
                 .toList());
     }

@@ -1,6 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Clock;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * which may be before it has entered it; the count is below 0 for that moment.
  */
 final class WriterTurn {
-
-    private static final int TAKEN_MAX = 64;
-    private static final long HELD_MS_MAX = 5;
 
     /** Somebody's wish for the turn. */
     static final class Claim {
@@ -80,8 +78,8 @@ final class WriterTurn {
         Claim next = waiting.peek();
         if (next == null
                 || !next.write.isShared()
-                || taken == TAKEN_MAX
-                || clock.monotonicMs() - heldSinceMs > HELD_MS_MAX
+                || StoreThreshold.COMBINED_WRITES.isReachedBy(taken)
+                || StoreThreshold.COMBINED_WRITES_MS.isExceededBy(clock.monotonicMs() - heldSinceMs)
                 || !waiting.remove(next)) {
             return null;
         }

@@ -6,6 +6,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class Commit implements AutoCloseable {
                 long from = last == null ? id - 1 : id;
                 try (ChangeScan scan = after.changes(collections, from, last)) {
                     ChangeEntry entry = scan.next();
-                    while (entry != null && batch.size() < 256) {
+                    while (entry != null && !StoreThreshold.TOUCHED_READ_DOCUMENTS.isReachedBy(batch.size())) {
                         batch.add(new Touch(entry.key(), entry.evicted(), entry.origin()));
                         entry = scan.next();
                     }
@@ -138,7 +139,7 @@ public final class Commit implements AutoCloseable {
         };
     }
 
-    /** Of a unit: the documents of which this store knew more than the supplier, at most {@link Change.Unit#ECHOES_MAX}. */
+    /** Of a unit: the documents of which this store knew more than the supplier, at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}. */
     public List<DocumentKey> echoes() {
         return echoes;
     }

@@ -2,7 +2,89 @@ package io.ibid.core.threshold;
 
 /** Thresholds of documents, transactions and commits. */
 public enum StoreThreshold implements Threshold {
-    ;
+    // ---- documents
+
+    /** The most keys in the path of a field. */
+    FIELD_PATH_KEYS(Range.limit(64)),
+    /** The size of the fields that a tombstone keeps for routing, as canonical CBOR. */
+    TOMBSTONE_HINT_BYTES(Range.limit(64)),
+    /** UNSET of a map with more fields leaves no marker per field, and is remembered like a DELETE. */
+    UNSET_MARKED_FIELDS(Range.tunable(16, 0, 3)),
+    /** A document purges the markers of removed fields beyond this many. */
+    KEPT_FIELD_REMOVALS(Range.tunable(16, 0, 3)),
+    /** A document purges the markers of fields that were removed longer ago. */
+    KEPT_FIELD_REMOVAL_MS(Range.tunable(24 * 3_600_000L, 10, 5_000)),
+    /** With more stubs of evicted documents, the store starts a new actor epoch and drops them all. */
+    EVICTION_STUBS(Range.tunable(10_000, 1, 20)),
+
+    // ---- transactions
+
+    /** A transaction spills its writes to disk above this size, or earlier if memory is short. */
+    PENDING_WRITE_BYTES(Range.tunable(256 << 20, 500, 20_000)),
+    /** The size of one batch written to the spill table. */
+    SPILL_BATCH_BYTES(Range.tunable(1 << 20, 100, 4_000)),
+    /** How many documents a commit reads back from the spill table at a time. */
+    SPILL_READ_DOCUMENTS(Range.tunable(256, 1, 8)),
+    /** How much a commit reads back from the spill table at a time. */
+    SPILL_READ_BYTES(Range.tunable(1 << 20, 100, 4_000)),
+    /** How many queued writes the holder of the write lock performs for other threads. */
+    COMBINED_WRITES(Range.tunable(64, 0, 3)),
+    /** How long the holder of the write lock performs queued writes for other threads. */
+    COMBINED_WRITES_MS(Range.tunable(5, 0, 1)),
+
+    // ---- commits
+
+    /** A commit is written in parts above this size, or earlier if {@code unit_bytes_max} or the heap says so. */
+    WHOLE_COMMIT_BYTES(Range.tunable(256 << 20, 1_000, 20_000)),
+    /** The size of one part of a large commit. */
+    COMMIT_PART_BYTES(Range.tunable(1 << 20, 100, 2_000)),
+    /** The size of one batch that stages parts or applies them. */
+    PART_BATCH_BYTES(Range.tunable(32 << 20, 500, 8_000)),
+    /** How many documents of a received unit a commit lists in memory; more are read back from the change index. */
+    UNIT_TOUCHED_DOCUMENTS(Range.tunable(64, 0, 4)),
+    /** How many touched documents are read back from the change index at a time. */
+    TOUCHED_READ_DOCUMENTS(Range.tunable(256, 1, 8)),
+    /** How many of the last written records stay in memory; few, so that a miss costs next to nothing. */
+    RECENT_RECORDS(Range.tunable(16, 1, 3)),
+    /** A larger record is not kept among the recent ones. */
+    RECENT_RECORD_BYTES(Range.tunable(16 << 10, 20, 200)),
+    /** A batch with more operations clears the recent records. */
+    RECENT_BATCH_OPERATIONS(Range.tunable(128, 4, 16)),
+
+    // ---- units from remote peers
+
+    /** How many documents one NEED names; the rest is found once these have arrived. */
+    UNIT_NEEDED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
+    /** How many documents that the sender is behind on are queued for repair in memory; the store has them all. */
+    QUEUED_REPAIR_DOCUMENTS(Range.tunable(10_000, 1, 4)),
+    /** For how many authors the store notices changes that arrive out of order. */
+    TRACKED_AUTHORS(Range.limit(10_000)),
+    /** For how many collections refused changes are counted. */
+    REFUSAL_COLLECTIONS(Range.limit(1_000)),
+
+    // ---- indexes
+
+    /** The most keys of an index. */
+    INDEX_KEYS(Range.limit(16)),
+    /** A document whose type variants combine in more ways gets one loose index entry; stored entries depend on this. */
+    INDEX_VARIANT_COMBINATIONS(Range.limit(16)),
+    /** How many documents one step of an index build reads, and how many entries one step of a drop removes. */
+    INDEX_STEP_DOCUMENTS(Range.tunable(500, 1, 8)),
+    /** How much one step of an index build reads. */
+    INDEX_STEP_BYTES(Range.tunable(1 << 20, 100, 4_000)),
+
+    // ---- background work
+
+    /** How long after opening the store first purges expired tombstones. */
+    FIRST_PURGE_MS(Range.tunable(60_000, 200, 5_000)),
+    /** How many commits of its chain a small peer keeps; it rejects older resume tokens. */
+    KEPT_CHAIN_COMMITS(Range.tunable(65_536, 1, 100)),
+    /** How many documents that the device may no longer have are evicted in one commit. */
+    FORBIDDEN_EVICTION_DOCUMENTS(Range.tunable(1_000, 1, 4)),
+    /** How many collections a device lists in {@code __small_peer_info}. */
+    PEER_INFO_COLLECTIONS(Range.limit(32)),
+    /** How many subscriptions a device lists in {@code __small_peer_info}. */
+    PEER_INFO_SUBSCRIPTIONS(Range.limit(16));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

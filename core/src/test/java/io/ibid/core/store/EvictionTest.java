@@ -15,6 +15,7 @@ import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -162,19 +163,19 @@ class EvictionTest {
     void too_many_stubs_start_a_new_epoch_instead() {
         try (TestStore store = new TestStore(1)) {
             store.transact(tx -> {
-                for (int i = 0; i <= Stubs.MAX; i++) {
+                for (int i = 0; i <= StoreThreshold.EVICTION_STUBS.intValue(); i++) {
                     tx.insert(CARS, struct("{\"_id\":" + i + "}"), Typing.FLEXIBLE, Conflict.FAIL, false);
                 }
             });
             store.transact(tx -> {
-                for (int i = 0; i <= Stubs.MAX; i++) {
+                for (int i = 0; i <= StoreThreshold.EVICTION_STUBS.intValue(); i++) {
                     tx.evict(CARS, DocumentId.of(Value.of(i)));
                 }
             });
             assertThat(epoch(store)).isEqualTo(1);
             assertThat(store.scan(CARS)).isEmpty();
             try (Published published = store.store.published()) {
-                assertThat(published.evictedAfter(1, 20_000)).hasSize(Stubs.MAX + 1);
+                assertThat(published.evictedAfter(1, 20_000)).hasSize(StoreThreshold.EVICTION_STUBS.intValue() + 1);
             }
             assertThat(Stubs.count(store.store.written().image().snapshot())).isZero();
         }

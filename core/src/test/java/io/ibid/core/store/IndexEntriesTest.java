@@ -44,7 +44,7 @@ class IndexEntriesTest {
                 image.head().commit() + 1,
                 change,
                 store.store.head().actor(image.identity().epoch()),
-                new Parts(store.storage, image.head().commit() + 1, Store.BATCH_BYTES_MAX));
+                new Parts(store.storage, image.head().commit() + 1, Long.MAX_VALUE));
         return applied.batch().operations().stream()
                 .filter(operation -> operation.key()[0] == Keys.INDEX_ENTRIES)
                 .toList();

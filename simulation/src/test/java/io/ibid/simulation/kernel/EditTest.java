@@ -15,6 +15,7 @@ import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -65,11 +66,11 @@ class EditTest {
 
     @Test
     void unset_of_a_small_map_leaves_a_removal_per_field_and_of_a_big_one_none() {
-        insertMap(Edit.TOMBS_MAX);
+        insertMap(StoreThreshold.UNSET_MARKED_FIELDS.intValue());
         edit().unset(path("m"), null);
-        assertThat(document.slots().size()).isEqualTo(2 + Edit.TOMBS_MAX);
+        assertThat(document.slots().size()).isEqualTo(2 + StoreThreshold.UNSET_MARKED_FIELDS.intValue());
         assertThat(document.reap().isEmpty()).isTrue();
-        insertMap(Edit.TOMBS_MAX + 1);
+        insertMap(StoreThreshold.UNSET_MARKED_FIELDS.intValue() + 1);
         edit().unset(path("m"), null);
         assertThat(document.slots().size()).isEqualTo(2);
         assertThat(document.reap().get(ACTOR)).isEqualTo(time);
@@ -230,7 +231,7 @@ class EditTest {
 
     @Test
     void a_path_of_65_keys_and_the_root_are_refused() {
-        Path deepest = new Path(Collections.nCopies(SlotKey.DEPTH_MAX, "k"));
+        Path deepest = new Path(Collections.nCopies(StoreThreshold.FIELD_PATH_KEYS.intValue(), "k"));
         Edit edit = edit();
         edit.insert(false);
         edit.set(deepest, Value.of(1));

@@ -17,6 +17,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,9 +37,6 @@ import org.slf4j.Logger;
  */
 public final class Apply {
     private static final Logger log = Logs.of(Apply.class);
-
-    /** Of a unit, which may be of any size, so many touched documents are remembered; more are read back from the change index. */
-    private static final int UNIT_TOUCHED_MAX = 64;
 
     private final Parts parts;
     private final Image base;
@@ -261,7 +259,7 @@ public final class Apply {
                 Keys.echo(supplier, tables.collection(key.collection()), key.id()),
                 new ByteWriter(10).varint(commit).toByteArray());
         relieve();
-        if (echoes.size() < Change.Unit.ECHOES_MAX) {
+        if (!StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(echoes.size())) {
             echoes.add(key);
         }
     }
@@ -303,7 +301,7 @@ public final class Apply {
                     null,
                     change.hlc(),
                     held.origin());
-            if (touched.size() < UNIT_TOUCHED_MAX) {
+            if (!StoreThreshold.UNIT_TOUCHED_DOCUMENTS.isReachedBy(touched.size())) {
                 touched.add(new Touch(
                         key,
                         false,

@@ -82,8 +82,6 @@ public sealed interface Change extends Proposal {
             List<SidePut> sidePuts,
             NodeEffects node)
             implements Change {
-        /** Of the documents that the supplier is behind on so many are told at once. The store has them all. */
-        public static final int ECHOES_MAX = 10_000;
 
         public Unit {
             sidePuts = List.copyOf(sidePuts);

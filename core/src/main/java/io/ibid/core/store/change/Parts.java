@@ -7,6 +7,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +26,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Parts {
 
-    private static final int PART_BYTES = 1 << 20;
-    private static final long BATCH_BYTES = 32 << 20;
-
     private final Storage storage;
     private final long commit;
-    private final long wholeBytesMax;
-    private final long batchBytes;
+    private final long bytesMax;
     private int parts;
 
     /**
      * @param commit the commit that the change makes
-     * @param wholeBytesMax up to which size of its batch a change is written at once
+     * @param bytesMax up to which size of its batch a change is written at once
      */
-    public Parts(Storage storage, long commit, long wholeBytesMax) {
+    public Parts(Storage storage, long commit, long bytesMax) {
         this.storage = storage;
         this.commit = commit;
-        this.wholeBytesMax = wholeBytesMax;
-        this.batchBytes = Math.min(BATCH_BYTES, wholeBytesMax);
+        this.bytesMax = bytesMax;
     }
 
     /** Whether the change fits into one batch, as far as is known. */
@@ -52,9 +48,14 @@ public final class Parts {
 
     /** Puts down what the batch holds, if that is much; it is empty then. */
     void relieve(Batch batch) {
-        if (batch.weight() > (isEmpty() ? wholeBytesMax : batchBytes)) {
+        StoreThreshold threshold = isEmpty() ? StoreThreshold.WHOLE_COMMIT_BYTES : StoreThreshold.PART_BATCH_BYTES;
+        if (threshold.isExceededBy(batch.weight()) || batch.weight() > bytesMax) {
             putDown(batch);
         }
+    }
+
+    private static boolean isFull(Batch batch, long bytesMax) {
+        return StoreThreshold.PART_BATCH_BYTES.isReachedBy(batch.weight()) || batch.weight() >= bytesMax;
     }
 
     private void putDown(Batch batch) {
@@ -62,11 +63,11 @@ public final class Parts {
         ByteWriter piece = new ByteWriter(1024);
         for (Batch.Operation operation : batch.take()) {
             PartCodec.write(piece, operation);
-            if (piece.size() >= Math.min(PART_BYTES, batchBytes)) {
+            if (StoreThreshold.COMMIT_PART_BYTES.isReachedBy(piece.size()) || piece.size() >= bytesMax) {
                 pieces.put(Keys.part(commit, parts++), piece.toByteArray());
                 piece.clear();
             }
-            if (pieces.bytes() >= batchBytes) {
+            if (isFull(pieces, bytesMax)) {
                 storage.write(pieces);
                 pieces = new Batch();
             }
@@ -86,7 +87,7 @@ public final class Parts {
         begin.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
         storage.write(begin);
         storage.sync();
-        goOn(storage, batchBytes);
+        goOn(storage, bytesMax);
     }
 
     /** Nothing comes of the change: removes what was put down. */
@@ -110,7 +111,7 @@ public final class Parts {
             }
         }
         if (isUnderWay) {
-            goOn(storage, BATCH_BYTES);
+            goOn(storage, StoreThreshold.COMMIT_PART_BYTES.value());
         } else {
             clear(storage);
         }
@@ -128,7 +129,7 @@ public final class Parts {
     }
 
     /** Writes the parts that are left to their tables. They were put before the snapshot, and nobody else writes. */
-    private static void goOn(Storage storage, long batchBytes) {
+    private static void goOn(Storage storage, long bytesMax) {
         try (Snapshot snapshot = storage.snapshot();
                 Cursor cursor = scan(snapshot)) {
             Metadata.Applying applying = Metadata.applying(snapshot);
@@ -141,7 +142,7 @@ public final class Parts {
                 Corruption.check(cursor.next() && Arrays.equals(cursor.key(), key), key, missing(applying));
                 Corruption.read(key, () -> PartCodec.read(cursor.value())).forEach(batch::add);
                 batch.removeOnce(key);
-                if (batch.weight() >= batchBytes && number + 1 < applying.parts()) {
+                if (isFull(batch, bytesMax) && number + 1 < applying.parts()) {
                     batch.put(
                             Keys.meta(Keys.APPLYING),
                             new Metadata.Applying(applying.commit(), applying.parts(), number + 1).encode());
@@ -164,7 +165,7 @@ public final class Parts {
             Batch batch = new Batch();
             while (cursor.next()) {
                 batch.removeOnce(cursor.key());
-                if (batch.weight() >= PART_BYTES) {
+                if (StoreThreshold.COMMIT_PART_BYTES.isReachedBy(batch.weight())) {
                     storage.write(batch);
                     batch = new Batch();
                 }

@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,7 +11,6 @@ import java.util.TreeMap;
  * something wrong. Filled by the holder of the writer turn, read on the loop afterwards.
  */
 public final class Refusals {
-    private static final int COLLECTIONS_MAX = 1_000;
 
     /** Why a change is not taken. */
     public enum Reason {
@@ -58,7 +58,7 @@ public final class Refusals {
 
     private void addGaps(String collection, long changes) {
         // Who is refused chooses the names.
-        if (gaps.size() < COLLECTIONS_MAX || gaps.containsKey(collection)) {
+        if (!StoreThreshold.REFUSAL_COLLECTIONS.isReachedBy(gaps.size()) || gaps.containsKey(collection)) {
             gaps.merge(collection, changes, Long::sum);
         }
     }

@@ -3,6 +3,7 @@ package io.ibid.core.store.change;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.StoreThreshold;
 
 /**
  * When field removals are forgotten: beyond the newest sixteen of a document, and after a day. It is safe at any time; whoever was
@@ -11,13 +12,11 @@ import io.ibid.core.error.Ablation;
  */
 public final class Removals {
 
-    static final int KEPT_MAX = 16;
-    static final long KEPT_MS = 24 * 3_600_000L;
-
     private Removals() {}
 
     /** Forgets what is due; says whether anything was. */
     public static boolean forget(Document document, long nowHlc, Ablation ablation) {
-        return document.reapTombs(HybridClock.milliseconds(nowHlc) - KEPT_MS, KEPT_MAX, ablation) > 0;
+        long keptSinceMs = HybridClock.milliseconds(nowHlc) - StoreThreshold.KEPT_FIELD_REMOVAL_MS.value();
+        return document.reapTombs(keptSinceMs, StoreThreshold.KEPT_FIELD_REMOVALS.intValue(), ablation) > 0;
     }
 }

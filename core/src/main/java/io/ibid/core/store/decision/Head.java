@@ -27,6 +27,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -256,6 +257,6 @@ public final class Head {
         if (stubs < 0) {
             stubs = Stubs.count(image().snapshot());
         }
-        return ++stubs > Stubs.MAX;
+        return StoreThreshold.EVICTION_STUBS.isExceededBy(++stubs);
     }
 }

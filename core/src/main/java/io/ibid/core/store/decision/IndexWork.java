@@ -14,6 +14,7 @@ import io.ibid.core.store.image.IndexStep;
 import io.ibid.core.store.record.DocumentEntries;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndexWork {
 
-    /** An index may have so many keys. */
-    public static final int KEYS_MAX = 16;
-
-    /** How many documents one step of building looks at, and how many entries one step of clearing removes: a millisecond or two. */
-    public static final int STEP_MAX = 500;
-
-    /** What one step of building reads, about. */
-    private static final long STEP_BYTES_MAX = 1 << 20;
-
     private IndexWork() {}
 
     /**
@@ -45,8 +37,10 @@ public final class IndexWork {
      * @throws IbidException {@code query/evaluation} when the name is taken or there are too many keys
      */
     public static Change create(Head head, IndexShape shape, boolean ifNotExists) {
-        if (shape.keys().size() > KEYS_MAX) {
-            throw new IbidException(ErrorCode.QUERY_EVALUATION, "an index may have at most " + KEYS_MAX + " keys");
+        if (StoreThreshold.INDEX_KEYS.isExceededBy(shape.keys().size())) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "an index may have at most " + StoreThreshold.INDEX_KEYS.value() + " keys");
         }
         if (head.indexes().find(shape.collection(), shape.name()) == null) {
             return step(head, new IndexStep.Create(shape));
@@ -78,7 +72,7 @@ public final class IndexWork {
     /**
      * The next step of what is unfinished; {@link Change#NOTHING} when nothing is.
      *
-     * @param stepMax how large it may be, {@link #STEP_MAX}
+     * @param stepMax a bound on its documents or entries, beside {@link StoreThreshold#INDEX_STEP_DOCUMENTS}
      */
     public static Change next(Head head, int stepMax) {
         Index index = unfinished(head.indexes());
@@ -124,7 +118,7 @@ public final class IndexWork {
         Record record = null;
         try (Cursor cursor = image.snapshot().scan(from.toByteArray(), Keys.after(prefix), false)) {
             while (cursor.next()) {
-                if (looked == stepMax || bytes > STEP_BYTES_MAX) {
+                if (isFull(looked, stepMax) || StoreThreshold.INDEX_STEP_BYTES.isExceededBy(bytes)) {
                     return step(head, new IndexStep.Build(index.number(), behind(record, passed), entries));
                 }
                 record = image.record(cursor.key(), collection, prefix.length, cursor.value());
@@ -135,6 +129,10 @@ public final class IndexWork {
             }
         }
         return step(head, new IndexStep.Build(index.number(), new Index.Ready(), entries));
+    }
+
+    private static boolean isFull(int count, int stepMax) {
+        return StoreThreshold.INDEX_STEP_DOCUMENTS.isReachedBy(count) || count == stepMax;
     }
 
     private static Index.Building behind(@Nullable Record last, long passed) {
@@ -149,7 +147,7 @@ public final class IndexWork {
         byte[] prefix = EntryFormat.prefix(index.number());
         try (Cursor cursor = head.image().snapshot().scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
-                if (keys.size() == stepMax) {
+                if (isFull(keys.size(), stepMax)) {
                     return step(head, new IndexStep.Clear(index.number(), keys, false));
                 }
                 keys.add(cursor.key());

@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.TreeMap;
 
 /**
@@ -10,8 +11,6 @@ import java.util.TreeMap;
  * Confined to the holder of the writer turn.
  */
 final class LatestChanges {
-    /** The changes of further authors are not followed. */
-    private static final int AUTHORS_MAX = 10_000;
 
     private final TreeMap<Actor, Long> byAuthor = new TreeMap<>();
 
@@ -45,7 +44,9 @@ final class LatestChanges {
 
     private void add(Actor author, long hlc) {
         Long latest = byAuthor.get(author);
-        if (latest == null ? byAuthor.size() < AUTHORS_MAX : Long.compareUnsigned(hlc, latest) > 0) {
+        if (latest == null
+                ? !StoreThreshold.TRACKED_AUTHORS.isReachedBy(byAuthor.size())
+                : Long.compareUnsigned(hlc, latest) > 0) {
             byAuthor.put(author, hlc);
         }
     }

@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class PendingTable {
 
     private static final int ENTRY_BYTES = 400;
-    private static final long SPILL_BYTES = 4 << 20;
 
     private final Image image;
     private final @Nullable Spill spill;
@@ -77,7 +77,8 @@ final class PendingTable {
     /** A statement is done with a document, and has left so many bytes. */
     void written(int bytes) {
         keptBytes += bytes;
-        if (spill != null && keptBytes > spill.keptBytesMax()) {
+        if (spill != null
+                && (keptBytes > spill.keptBytesMax() || StoreThreshold.PENDING_WRITE_BYTES.isExceededBy(keptBytes))) {
             spillAll();
         }
     }
@@ -91,7 +92,7 @@ final class PendingTable {
         Batch batch = new Batch();
         for (Pending pending : kept.values()) {
             batch.put(Spill.key(pending.key), PendingCodec.encode(pending));
-            if (batch.weight() > SPILL_BYTES) {
+            if (StoreThreshold.SPILL_BATCH_BYTES.isExceededBy(batch.weight())) {
                 spill().write(batch);
                 batch = new Batch();
             }

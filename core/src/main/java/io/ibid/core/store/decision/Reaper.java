@@ -10,6 +10,7 @@ import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,8 @@ public final class Reaper {
         }
         reaped += tombstones.size();
         long chainFrom = Math.max(0, head.commitId() - rule.chainCommitsKept);
-        boolean dropsChain = CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom;
+        boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
+                CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
         return tombstones.isEmpty() && evictions.isEmpty() && !dropsChain
                 ? Change.NOTHING
                 : new Change.Reap(head.lastTime(), tombstones, evictions, chainFrom, head.effects(epochs.epoch));

@@ -14,6 +14,7 @@ import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * so that it is never in memory as a whole; it may be walked until the next transaction begins. Holder of the writer turn.
  */
 final class SealedDocuments implements Iterable<Change.DocumentChange> {
-
-    private static final int DOCUMENTS_PER_LOOK = 256;
-    private static final long BYTES_PER_LOOK = 4 << 20;
 
     private final PendingTable pendings;
     private final Image image;
@@ -115,7 +113,9 @@ final class SealedDocuments implements Iterable<Change.DocumentChange> {
                 byte[] last = from;
                 try (Snapshot snapshot = pendings.spill().open();
                         Cursor cursor = snapshot.scan(from, Keys.after(Spill.all()), false)) {
-                    while (looked.size() < DOCUMENTS_PER_LOOK && bytes < BYTES_PER_LOOK && !end) {
+                    while (!StoreThreshold.SPILL_READ_DOCUMENTS.isReachedBy(looked.size())
+                            && !StoreThreshold.SPILL_READ_BYTES.isReachedBy(bytes)
+                            && !end) {
                         end = !cursor.next();
                         if (!end) {
                             last = cursor.key();

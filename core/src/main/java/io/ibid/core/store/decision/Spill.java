@@ -7,6 +7,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class Spill implements AutoCloseable {
 
     private static final byte TABLE = 'W';
-    private static final long REMOVALS_BYTES = 1 << 20;
 
     private final Storage scratch;
     private final long keptBytesMax;
@@ -92,7 +92,7 @@ public final class Spill implements AutoCloseable {
             Batch batch = new Batch();
             while (cursor.next()) {
                 batch.remove(cursor.key());
-                if (batch.weight() > REMOVALS_BYTES) {
+                if (StoreThreshold.SPILL_BATCH_BYTES.isExceededBy(batch.weight())) {
                     scratch.write(batch);
                     batch = new Batch();
                 }

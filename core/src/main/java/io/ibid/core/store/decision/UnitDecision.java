@@ -14,6 +14,7 @@ import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One use; confined to the holder of the writer turn.
  */
 final class UnitDecision {
-    /** More do not fit into one message; the rest is found when these have come. */
-    private static final int NEEDS_MAX = 10_000;
 
     private final Head head;
     private final Image image;
@@ -64,7 +63,7 @@ final class UnitDecision {
             repeated.chains().forEach(chain -> decideTogether(chain, deltas));
             if (!needed.isEmpty()) {
                 return new Need(needed.stream()
-                        .limit(NEEDS_MAX)
+                        .limit(StoreThreshold.UNIT_NEEDED_DOCUMENTS.cap(needed.cardinality()))
                         .mapToObj(position -> deltas.again(position).key())
                         .map(key -> new Need.Document(key, head.vv(key)))
                         .toList());

@@ -13,9 +13,6 @@ import io.ibid.core.value.ByteReader;
  */
 public final class Stubs {
 
-    /** With more of them a new epoch costs less than keeping them. */
-    public static final int MAX = 10_000;
-
     private Stubs() {}
 
     public static int count(Snapshot snapshot) {

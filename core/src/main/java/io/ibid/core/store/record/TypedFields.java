@@ -4,11 +4,11 @@ import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.FieldWriter;
 import io.ibid.core.crdt.Node;
-import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -43,7 +43,7 @@ public record TypedFields(Typing typing) {
     }
 
     private boolean isPlainMap(Value.Struct fields, int depth) {
-        if (depth > SlotKey.DEPTH_MAX) {
+        if (StoreThreshold.FIELD_PATH_KEYS.isExceededBy(depth)) {
             return false;
         }
         for (int i = 0; i < fields.size(); i++) {

@@ -6,6 +6,7 @@ import io.ibid.core.index.Entry;
 import io.ibid.core.index.EntryWriter;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -18,12 +19,10 @@ import java.util.List;
  * declaring types, the shown one first. MISSING, which any field may be to a statement that asks for another type, is only among them
  * when it is what is shown: whoever looks for it has to look at all documents anyway, see {@code StrayRows}.
  *
- * <p>Variants multiply, and a partner decides how many there are. With more than {@link #COMBINATIONS_MAX} combinations there is the
+ * <p>Variants multiply, and a partner decides how many there are. With more than {@link StoreThreshold#INDEX_VARIANT_COMBINATIONS} there is the
  * shown one only, and the document is named as a loose one, which scans by declaring statements look at one by one. One use.
  */
 final class VariantEntries {
-
-    static final int COMBINATIONS_MAX = 16;
 
     private final Index index;
     private final Record record;
@@ -47,10 +46,11 @@ final class VariantEntries {
             variants.add(values);
             combinations = Math.min(combinations * values.size(), Integer.MAX_VALUE);
         }
-        isLoose |= combinations > COMBINATIONS_MAX;
+        boolean isTooMany = StoreThreshold.INDEX_VARIANT_COMBINATIONS.isExceededBy(combinations);
+        isLoose |= isTooMany;
         List<Entry> entries = new ArrayList<>();
         int[] choice = new int[keys.size()];
-        for (int i = 0; i < (combinations > COMBINATIONS_MAX ? 1 : combinations); i++) {
+        for (int i = 0; i < (isTooMany ? 1 : combinations); i++) {
             add(entries, variants, choice);
             next(choice, variants);
         }

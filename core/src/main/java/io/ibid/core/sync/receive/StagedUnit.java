@@ -11,6 +11,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -97,7 +98,7 @@ final class StagedUnit implements IncomingUnit {
         try (Deltas deltas = open()) {
             int position = 0;
             for (Staged staged = deltas.next();
-                    staged != null && behind.size() < Change.Unit.ECHOES_MAX;
+                    staged != null && !StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(behind.size());
                     staged = deltas.next(), position++) {
                 if (positions.get(position)) {
                     behind.add(new Message.Wanted(staged.key(), staged.delta().vv()));

@@ -4,6 +4,7 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
  * <p>There may be any number of them. Here is a part that fits into memory; the next one is loaded when the partner has all of it. Loop only.
  */
 final class EchoQueue {
-    private static final int WAITING_MAX = Change.Unit.ECHOES_MAX;
 
     private final Writer writer;
     private final StoreId partner;
@@ -40,7 +40,7 @@ final class EchoQueue {
         List<DocumentKey> found = new ArrayList<>();
         writer.submit(
                 head -> {
-                    found.addAll(head.owed(partner, WAITING_MAX));
+                    found.addAll(head.owed(partner, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
                     return Change.NOTHING;
                 },
                 ignored -> then.accept(found));
@@ -48,12 +48,12 @@ final class EchoQueue {
 
     /** Takes the document, unless so many wait that it has to come from the store later. */
     boolean add(DocumentKey key) {
-        if (waiting.size() == WAITING_MAX) {
+        if (StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(waiting.size())) {
             return waiting.contains(key);
         }
         waiting = waiting.isEmpty() ? new TreeSet<>() : waiting;
         waiting.add(key);
-        mayHaveMore |= waiting.size() == WAITING_MAX;
+        mayHaveMore |= StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(waiting.size());
         return true;
     }
 
