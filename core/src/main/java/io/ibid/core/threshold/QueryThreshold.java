@@ -2,7 +2,32 @@ package io.ibid.core.threshold;
 
 /** Thresholds of values, statements, index scans, caches and observers. */
 public enum QueryThreshold implements Threshold {
-    ;
+    /** A page of the page cache is read with at most this many entries. */
+    PAGE_ENTRIES(Range.tunable(64, 1, 8)),
+
+    /** A page ends with the entry that brings it to this size. */
+    PAGE_BYTES(Range.tunable(32 << 10, 64, 4_096)),
+
+    /** A write that leaves a page with more entries drops the page from the cache. */
+    OVERGROWN_PAGE_ENTRIES(Range.tunable(128, 1, 16)),
+
+    /** A write that leaves a page of several entries larger than this drops the page from the cache. */
+    OVERGROWN_PAGE_BYTES(Range.tunable(128 << 10, 512, 8_192)),
+
+    /** The page cache evicts beyond this many pages, because each write copies the references to all of them. */
+    PAGE_CACHE_PAGES(Range.tunable(8_192, 1, 16)),
+
+    /** A page that was read from a snapshot more than this many written keys ago is not cached. */
+    PAGE_CACHE_WRITTEN_KEYS(Range.tunable(1_024, 1, 16)),
+
+    /** A snapshot keeps the records of this many recently written documents. */
+    RECENT_RECORDS(Range.tunable(16, 1, 3)),
+
+    /** A larger record is not kept among the recent ones. */
+    RECENT_RECORD_BYTES(Range.tunable(16 << 10, 16, 256)),
+
+    /** A batch with more operations empties the recent records instead of updating them. */
+    RECENT_BATCH_OPERATIONS(Range.tunable(128, 2, 12));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

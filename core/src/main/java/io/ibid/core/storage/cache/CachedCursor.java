@@ -3,6 +3,7 @@ package io.ibid.core.storage.cache;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +65,9 @@ final class CachedCursor implements Cursor {
             pages = snapshot.reader(from);
             reader = pages;
         }
-        Page read = pages.read(position, entriesMax);
-        entriesMax = Math.min(Page.ENTRIES_MAX, 2 * entriesMax);
+        int entries = QueryThreshold.PAGE_ENTRIES.cap(entriesMax);
+        Page read = pages.read(position, entries);
+        entriesMax = 2 * entries;
         snapshot.offer(read);
         return read;
     }

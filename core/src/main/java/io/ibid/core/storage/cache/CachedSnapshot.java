@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class CachedSnapshot implements Snapshot {
     /** From the key on: what lies before it comes with another one. */
     private void readAround(byte[] key) {
         try (PageReader reader = reader(key)) {
-            cache.add(version, reader.read(key, Page.ENTRIES_MAX));
+            cache.add(version, reader.read(key, QueryThreshold.PAGE_ENTRIES.intValue()));
         }
     }
 

@@ -2,18 +2,16 @@ package io.ibid.core.storage.cache;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.SortedArrays;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 
 /** All entries of a storage with {@code from <= key < to}, at one moment. Immutable but for the mark that somebody looked at it. */
 final class Page {
-    static final int ENTRIES_MAX = 64;
-    static final int BYTES_MAX = 32 << 10;
-
     /** What an entry takes beside its key and value: the headers of two arrays, their padding, and two references. */
     private static final int ENTRY_BYTES = 48;
 
     /** What the page itself takes: its object, three arrays, its bounds. */
-    private static final int PAGE_BYTES = 256;
+    private static final int OVERHEAD_BYTES = 256;
 
     private final byte[] from;
     private final byte[] to;
@@ -32,7 +30,7 @@ final class Page {
 
     /** @param bytes of all keys and values */
     static Page of(byte[] from, byte[] to, byte[][] keys, byte[][] values, long bytes) {
-        return new Page(from, to, keys, values, PAGE_BYTES + bytes + (long) ENTRY_BYTES * keys.length);
+        return new Page(from, to, keys, values, OVERHEAD_BYTES + bytes + (long) ENTRY_BYTES * keys.length);
     }
 
     byte[] from() {
@@ -74,9 +72,10 @@ final class Page {
         return SortedArrays.ceiling(keys, key);
     }
 
-    /** Whether it grew far beyond what is read at once, so that it is better read anew. */
+    /** Whether the page is too large to be copied for each write. One large value can make it so from the start. */
     boolean isOvergrown() {
-        return keys.length > 2 * ENTRIES_MAX || (keys.length > 1 && bytes > 4 * BYTES_MAX);
+        return QueryThreshold.OVERGROWN_PAGE_ENTRIES.isExceededBy(keys.length)
+                || (keys.length > 1 && QueryThreshold.OVERGROWN_PAGE_BYTES.isExceededBy(bytes));
     }
 
     /** What the stretch holds after the operation, whose key lies in it. */

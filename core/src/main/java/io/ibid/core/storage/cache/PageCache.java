@@ -1,6 +1,7 @@
 package io.ibid.core.storage.cache;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -17,9 +18,6 @@ final class PageCache {
     /** The state between two versions. */
     static final long UNSETTLED = -1;
 
-    /** So many keys of the last writes are remembered. */
-    private static final int WRITTEN_KEYS = 1024;
-
     /** While there is room, one lookup in so many reads the whole page around what it looked for. */
     private static final int LOOKUPS_PER_PAGE = 4;
 
@@ -31,16 +29,13 @@ final class PageCache {
 
     private static final int LOOKS_FOR_VICTIM = 8;
 
-    /** Each write copies the references to all pages. */
-    private static final int PAGES_MAX = 8_192;
-
     /** What is known of one version. */
     record State(long version, Pages pages) {}
 
     private final long bytesMax;
     private final Tables tables;
-    private final byte[][] writtenKeys = new byte[WRITTEN_KEYS][];
-    private final long[] writtenVersions = new long[WRITTEN_KEYS];
+    private final byte[][] writtenKeys = new byte[QueryThreshold.PAGE_CACHE_WRITTEN_KEYS.intValue()][];
+    private final long[] writtenVersions = new long[writtenKeys.length];
     private long written;
     private long newest;
     private final AtomicReference<State> state = new AtomicReference<>(new State(0, Pages.none()));
@@ -70,7 +65,7 @@ final class PageCache {
         newest++;
         for (Batch.Operation operation : batch.operations()) {
             if (tables.holds(operation.key())) {
-                int at = (int) (written++ % WRITTEN_KEYS);
+                int at = (int) (written++ % writtenKeys.length);
                 writtenKeys[at] = operation.key();
                 writtenVersions[at] = newest;
             }
@@ -95,7 +90,8 @@ final class PageCache {
     /** A cache that has just made room for a page is full. */
     private boolean hasRoom() {
         Pages pages = state().pages();
-        return pages.bytes() < bytesMax - bytesMax / FULL_SHARE && pages.size() < PAGES_MAX - PAGES_MAX / FULL_SHARE;
+        long pagesMax = QueryThreshold.PAGE_CACHE_PAGES.value();
+        return pages.bytes() < bytesMax - bytesMax / FULL_SHARE && pages.size() < pagesMax - pagesMax / FULL_SHARE;
     }
 
     /** Keeps what was read in this version, if it is still true. */
@@ -111,7 +107,7 @@ final class PageCache {
     /** As many of the pages as there is room for. */
     private Pages within(Pages pages) {
         Pages kept = pages;
-        while (kept.bytes() > bytesMax || kept.size() > PAGES_MAX) {
+        while (kept.bytes() > bytesMax || QueryThreshold.PAGE_CACHE_PAGES.isExceededBy(kept.size())) {
             kept = kept.without(hand++, LOOKS_FOR_VICTIM);
         }
         return kept;
@@ -119,10 +115,10 @@ final class PageCache {
 
     private boolean isWrittenSince(long version, Page page) {
         for (long i = written - 1; i >= 0; i--) {
-            if (i < written - WRITTEN_KEYS) {
+            if (QueryThreshold.PAGE_CACHE_WRITTEN_KEYS.observe(i < written - writtenKeys.length)) {
                 return true;
             }
-            int at = (int) (i % WRITTEN_KEYS);
+            int at = (int) (i % writtenKeys.length);
             if (writtenVersions[at] <= version) {
                 return false;
             }

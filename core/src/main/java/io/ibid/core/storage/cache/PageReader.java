@@ -3,6 +3,7 @@ package io.ibid.core.storage.cache;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.SortedArrays;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 
 /** Makes pages of what a storage has, one after the other in the order of keys. Confined to one thread. */
@@ -39,7 +40,7 @@ final class PageReader implements AutoCloseable {
         int size = 0;
         long bytes = 0;
         try {
-            while (size < entriesMax && bytes < Page.BYTES_MAX) {
+            while (size < entriesMax && !QueryThreshold.PAGE_BYTES.isReachedBy(bytes)) {
                 byte[] key = cursor.nextKey();
                 if (key == null || Arrays.compareUnsigned(key, to) >= 0) {
                     return Page.of(from, to, Arrays.copyOf(keys, size), Arrays.copyOf(values, size), bytes);

@@ -1,7 +1,9 @@
 package io.ibid.core.storage.cache;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,8 +91,8 @@ final class Pages {
     }
 
     private static boolean isOneStretch(Page first, Page second) {
-        return first.size() + second.size() <= Page.ENTRIES_MAX
-                && first.bytes() + second.bytes() <= Page.BYTES_MAX
+        return !QueryThreshold.PAGE_ENTRIES.isExceededBy(first.size() + second.size())
+                && !QueryThreshold.PAGE_BYTES.isExceededBy(first.bytes() + second.bytes())
                 && Arrays.equals(first.to(), second.from());
     }
 
@@ -106,14 +108,14 @@ final class Pages {
         return new Pages(rest, bytes - pages[victim].bytes());
     }
 
-    /** What is known after the batch. */
+    /** What is known after the batch. Each page that the batch touches either takes all of its writes or is dropped. */
     Pages after(Batch batch) {
         if (pages.length == 0) {
             return this;
         }
         Page[] next = null;
-        long added = 0;
-        boolean overgrew = false;
+        long nextBytes = bytes;
+        boolean dropped = false;
         for (Batch.Operation operation : batch.operations()) {
             int at = floor(operation.key());
             if (at < 0 || Arrays.compareUnsigned(operation.key(), pages[at].to()) >= 0) {
@@ -123,18 +125,22 @@ final class Pages {
                 next = pages.clone();
             }
             Page before = next[at];
-            if (before.isOvergrown()) { // it goes; to copy it for each of a million inserts would take for ever
+            if (before == null) {
                 continue;
             }
-            next[at] = before.after(operation);
-            added += next[at].bytes() - before.bytes();
-            overgrew |= next[at].isOvergrown();
+            Page after = before.after(operation);
+            if (after.isOvergrown()) { // copying it for each of a million inserts would take quadratic time
+                next[at] = null;
+                nextBytes -= before.bytes();
+                dropped = true;
+            } else {
+                next[at] = after;
+                nextBytes += after.bytes() - before.bytes();
+            }
         }
-        return next == null ? this : overgrew ? withoutOvergrown(next) : new Pages(next, bytes + added);
-    }
-
-    private static Pages withoutOvergrown(Page[] pages) {
-        Page[] kept = Arrays.stream(pages).filter(page -> !page.isOvergrown()).toArray(Page[]::new);
-        return new Pages(kept, Arrays.stream(kept).mapToLong(Page::bytes).sum());
+        if (next == null) {
+            return this;
+        }
+        return new Pages(dropped ? Arrays.stream(next).filter(Objects::nonNull).toArray(Page[]::new) : next, nextBytes);
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.store.image;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,12 +13,6 @@ import org.jspecify.annotations.Nullable;
  * statement) wants just these, and finds them here without a way into the storage. Immutable.
  */
 public final class Recent {
-    /** Few, so that looking in vain costs next to nothing beside a look into the storage. */
-    private static final int RECORDS_MAX = 16;
-
-    private static final int OPERATIONS_MAX = 8 * RECORDS_MAX;
-    private static final int RECORD_BYTES_MAX = 16 << 10;
-
     public static final Recent NONE = new Recent(List.of());
 
     private final List<Batch.Put> records;
@@ -39,10 +34,11 @@ public final class Recent {
 
     /** What is known behind a batch. */
     public Recent after(Batch batch) {
-        if (batch.operations().size() > OPERATIONS_MAX) {
+        if (QueryThreshold.RECENT_BATCH_OPERATIONS.isExceededBy(
+                batch.operations().size())) {
             return NONE;
         }
-        List<Batch.Put> next = new ArrayList<>(RECORDS_MAX);
+        List<Batch.Put> next = new ArrayList<>(QueryThreshold.RECENT_RECORDS.intValue());
         List<byte[]> written = new ArrayList<>();
         List<Batch.Operation> operations = batch.operations();
         for (int i = operations.size() - 1; i >= 0; i--) {
@@ -63,7 +59,8 @@ public final class Recent {
     }
 
     private static void add(List<Batch.Put> records, Batch.Put record) {
-        if (records.size() < RECORDS_MAX && record.value().length <= RECORD_BYTES_MAX) {
+        if (!QueryThreshold.RECENT_RECORDS.isReachedBy(records.size())
+                && !QueryThreshold.RECENT_RECORD_BYTES.isExceededBy(record.value().length)) {
             records.add(record);
         }
     }

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** Writes, snapshots and walks in any order, each snapshot beside a copy of the map. */
-final class CacheHistory {
+public final class CacheHistory {
     private static final byte TABLE = 'D';
 
     /** Small enough that pages must go, large enough that all stay, and in between. */
@@ -42,13 +42,21 @@ final class CacheHistory {
         }
     }
 
-    CacheHistory(long seed) {
+    private CacheHistory(long seed) {
         random = new Random(seed);
         storage = new CachedStorage(new MemoryStorage(), SIZES[random.nextInt(SIZES.length)], TABLE);
         keys = 1 << (3 + random.nextInt(8));
     }
 
-    void step() {
+    public static void run(long seed, int steps) {
+        CacheHistory history = new CacheHistory(seed);
+        for (int step = 0; step < steps; step++) {
+            history.step();
+        }
+        history.close();
+    }
+
+    private void step() {
         int choice = random.nextInt(20);
         if (choice < 5) {
             write();
@@ -69,13 +77,18 @@ final class CacheHistory {
                 batch.remove(key);
                 model.remove(key);
             } else {
-                byte[] value = new byte[random.nextInt(100)];
+                byte[] value = new byte[valueLength()];
                 random.nextBytes(value);
                 batch.put(key, value);
                 model.put(key, value);
             }
         }
         storage.write(batch);
+    }
+
+    /** Mostly small, and now and then larger than a page, or than an overgrown one. */
+    private int valueLength() {
+        return random.nextInt(200) == 0 ? random.nextInt(1 << (10 + random.nextInt(9))) : random.nextInt(100);
     }
 
     private void read(View view) {
@@ -115,7 +128,7 @@ final class CacheHistory {
         return new Walk(view.snapshot.scan(from, to, false), range);
     }
 
-    void close() {
+    private void close() {
         views.forEach(CacheHistory::close);
         storage.close();
     }

@@ -24,11 +24,28 @@ final class CachedStorageTest {
     @Test
     void snapshots_of_random_histories_show_what_a_sorted_map_showed_then() {
         for (int seed = 1; seed <= 300; seed++) {
-            CacheHistory history = new CacheHistory(seed);
-            for (int step = 0; step < 400; step++) {
-                history.step();
+            CacheHistory.run(seed, 400);
+        }
+    }
+
+    @Test
+    void a_write_beside_a_large_value_is_seen() {
+        Storage storage = new CachedStorage(new MemoryStorage(), 100_000_000, TABLE);
+        Batch first = new Batch();
+        first.put(key(0), new byte[] {0});
+        first.put(key(9), new byte[140_000]);
+        storage.write(first);
+        for (byte round = 1; round <= 3; round++) {
+            try (Snapshot snapshot = storage.snapshot()) {
+                assertThat(count(snapshot)).isEqualTo(1 + round);
             }
-            history.close();
+            Batch batch = new Batch();
+            batch.put(key(0), new byte[] {round});
+            batch.put(key(round), new byte[0]);
+            storage.write(batch);
+            try (Snapshot snapshot = storage.snapshot()) {
+                assertThat(snapshot.get(key(0))).containsExactly(round);
+            }
         }
     }
 
