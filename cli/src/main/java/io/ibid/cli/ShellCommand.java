@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         name = "shell",
         description = {
             "Work with a database interactively: statements, and dot commands such as .collections, .watch and .help.",
-            "Without a terminal it runs the statements that it reads, separated by semicolons or empty lines; the exit code is 1"
+            "Without a terminal it runs the statements that it reads, separated by semicolons; the exit code is 1"
                     + " when one of them fails, and nothing after it is run.",
             "What you enter is kept in ~/.ibid_history, or in the file that the environment variable IBID_HISTORY names."
         },

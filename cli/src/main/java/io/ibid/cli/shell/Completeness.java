@@ -5,25 +5,31 @@ import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.Trees;
+import java.util.List;
 
 /**
- * Whether what was typed so far can be run, or its writer is still at it. A line of a statement that is whole runs at once; one that
- * only lacks its end waits for more. A semicolon or an empty line ends a statement whatever it is, so that an error is shown.
+ * Whether what was typed so far can be run. A statement that writes waits for its semicolon: {@code DELETE FROM cars} is whole, but its
+ * WHERE may be on the next line. Any other statement runs as soon as it is whole, or after an empty line, so that its error is shown.
  */
 final class Completeness {
     private Completeness() {}
 
-    static boolean isComplete(String text) {
-        if (text.isBlank() || text.stripLeading().startsWith(".")) {
+    static boolean isComplete(String entry) {
+        List<String> parts = Entry.parts(entry);
+        if (parts.isEmpty()) {
+            StatementText.Found found = StatementText.scan(entry, 0);
+            return found.closedTo() == entry.length()
+                    && (entry.isBlank() || found.semicolon() >= 0 || entry.endsWith("\n"));
+        }
+        String last = parts.getLast();
+        StatementText.Found found = StatementText.scan(last, 0);
+        if (last.startsWith(".") || found.semicolon() >= 0) {
             return true;
         }
-        StatementText.Found found = StatementText.scan(text, 0);
-        if (found.closedTo() < text.length()) {
+        if (found.closedTo() < last.length() || StatementText.writes(last)) {
             return false;
         }
-        return found.semicolon() >= 0
-                || text.endsWith("\n")
-                || (found.codeEnd() > 0 && !lacksItsEnd(text, found.codeEnd()));
+        return entry.endsWith("\n") || !lacksItsEnd(last, found.codeEnd());
     }
 
     private static boolean lacksItsEnd(String text, int codeEnd) {

@@ -108,11 +108,11 @@ final class DotCommands {
                 .println(
                         session.screen().isInteractive()
                                 ? """
-                Enter runs a statement that is whole; one that is not goes on on the next line.
-                A semicolon or an empty line ends it in any case, Alt-Enter begins a new line.
+                A statement that writes runs at its semicolon. Enter runs any other that is
+                whole; an empty line ends it in any case. Alt-Enter begins a new line.
                 Tab completes words, collections and fields. Up and down walk through what
                 you entered before, Ctrl-R searches it. Ctrl-C stops what runs, Ctrl-D leaves."""
-                                : "A semicolon or an empty line ends a statement. The first error ends the shell.");
+                                : "A semicolon ends a statement; an empty line also ends one that only reads. The first error ends the shell.");
     }
 
     private static void explain(Session session, String rest) {

@@ -1,13 +1,18 @@
 package io.ibid.cli.shell;
 
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.QueryException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
 
 /**
- * Reads what to run from a stream. A semicolon, an empty line or the end of the stream ends a statement; a line that begins with a dot
- * where a statement could begin is a dot command. The first error ends it.
+ * Reads what to run from a stream. A semicolon or the end of the stream ends a statement; a line that begins with a dot where a statement
+ * could begin is a dot command. The first error ends the script.
+ *
+ * <p>An empty line ends a statement that only reads. A statement that writes goes on after it, since its WHERE may follow, unless the
+ * statement is whole and the next line begins another one.
  */
 final class Script {
     private static final int STATEMENT_CHARACTERS_MAX = 4 << 20;
@@ -19,6 +24,7 @@ final class Script {
     private int closedTo;
 
     private boolean hasCode;
+    private boolean isAfterEmptyLine;
     private long line;
     private long firstLine;
 
@@ -44,6 +50,12 @@ final class Script {
     }
 
     private boolean add(String text) {
+        if (isAfterEmptyLine && !StatementText.isBlank(text)) {
+            isAfterEmptyLine = false;
+            if (closedTo == pending.length() && beginsAnother(text) && isPendingWhole() && !runPending()) {
+                return false;
+            }
+        }
         boolean isBetween = !hasCode && closedTo == pending.length();
         if (isBetween) {
             clear();
@@ -52,14 +64,30 @@ final class Script {
                 return runPart(text);
             }
         }
-        if (text.isBlank() && closedTo == pending.length()) {
-            return runPending();
+        if (text.isBlank() && closedTo == pending.length() && !isAfterEmptyLine) {
+            if (!StatementText.writes(pending.toString())) {
+                return runPending();
+            }
+            isAfterEmptyLine = true;
         }
         pending.append(text).append('\n');
         if (pending.length() > STATEMENT_CHARACTERS_MAX) {
             throw CommandFailure.failure("the statement that begins on line " + firstLine + " does not end");
         }
         return runWhole();
+    }
+
+    private static boolean beginsAnother(String text) {
+        return text.stripLeading().startsWith(".") || StatementText.beginsStatement(text);
+    }
+
+    private boolean isPendingWhole() {
+        try {
+            Parser.parse(pending.toString());
+            return true;
+        } catch (QueryException unfinished) {
+            return false;
+        }
     }
 
     /** Runs the statements that end with a semicolon and keeps what follows the last one. */
@@ -75,6 +103,7 @@ final class Script {
             pending.delete(0, found.semicolon() + 1);
             closedTo = 0;
             hasCode = false;
+            isAfterEmptyLine = false;
             if (!runPart(statement)) {
                 return false;
             }

@@ -1,10 +1,17 @@
 package io.ibid.cli.shell;
 
+import java.util.Locale;
+import java.util.Set;
+
 /**
  * Where statements end in a text that may hold several or none. It only follows strings, quoted names and comments; everything else is
  * for the parser.
  */
 final class StatementText {
+    private static final Set<String> WRITING =
+            Set.of("INSERT", "UPDATE", "DELETE", "EVICT", "TOMBSTONE", "CREATE", "DROP", "ALTER");
+    private static final Set<String> OTHERS = Set.of("SELECT", "SHOW", "EXPLAIN", "PROFILE", "ADVISE", "SYNC");
+
     private final CharSequence text;
     private int at;
 
@@ -45,6 +52,35 @@ final class StatementText {
     static boolean isBlank(String text) {
         Found found = scan(text, 0);
         return found.codeEnd() == 0 && (found.semicolon() < 0 || isBlank(text.substring(found.semicolon() + 1)));
+    }
+
+    /** Whether the first statement of the text changes documents, indexes or settings, judged by its first words. It may be unfinished. */
+    static boolean writes(String text) {
+        StatementText words = new StatementText(text, 0);
+        String first = words.nextWord();
+        return switch (first) {
+            case "PROFILE" -> WRITING.contains(words.nextWord());
+            case "ADVISE" -> words.nextWord().equals("AND"); // ADVISE AND PROVISION
+            default -> WRITING.contains(first);
+        };
+    }
+
+    /** Whether the first word of the text is one with which a statement begins. */
+    static boolean beginsStatement(String text) {
+        String first = new StatementText(text, 0).nextWord();
+        return WRITING.contains(first) || OTHERS.contains(first);
+    }
+
+    /** The next word behind blanks and comments, in upper case; empty when something else comes first. */
+    private String nextWord() {
+        while (at < text.length() && (Character.isWhitespace(text.charAt(at)) || isAt("--") || isAt("/*"))) {
+            skip();
+        }
+        int start = at;
+        while (at < text.length() && Character.isJavaIdentifierPart(text.charAt(at))) {
+            at++;
+        }
+        return text.subSequence(start, at).toString().toUpperCase(Locale.ROOT);
     }
 
     /** Passes over a character, or a whole string, quoted name or comment; false when the latter does not end. */

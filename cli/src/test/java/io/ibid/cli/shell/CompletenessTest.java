@@ -18,8 +18,10 @@ class CompletenessTest {
                 "SELECT 1 + 1",
                 "select upper('a')",
                 "SELECT * FROM cars -- all of them",
-                "DELETE FROM cars",
-                "INSERT INTO cars DOCUMENTS ({'a': 'b;c'})",
+                "DELETE FROM cars;",
+                "DELETE FROM cars\n\nWHERE _id = 'a'; -- only one",
+                "EXPLAIN DELETE FROM cars",
+                "INSERT INTO cars DOCUMENTS ({'a': 'b;c'});",
                 "SELECT *;",
                 "SELECT *\n",
                 "SELECT * FORM cars",
@@ -46,6 +48,12 @@ class CompletenessTest {
                 "SELECT *\nFROM `東京` WHERE a IN (",
                 "INSERT INTO cars DOCUMENTS ({'a': 1}),",
                 "UPDATE cars",
+                "DELETE FROM cars",
+                "DELETE FROM cars\n",
+                "/* old ones */ evict FROM cars -- ;",
+                "PROFILE UPDATE cars SET a = 1",
+                "SELECT 1; DELETE FROM cars",
+                "INSERT INTO cars DOCUMENTS ({'a': 'b;c'})",
                 "-- only a comment"
             })
     void what_lacks_its_end_waits_for_it(String text) {
@@ -53,7 +61,7 @@ class CompletenessTest {
     }
 
     @Test
-    void an_empty_line_ends_everything_but_what_is_in_quotes() {
+    void an_empty_line_ends_a_read_outside_of_quotes() {
         assertThat(Completeness.isComplete("SELECT * FROM\n")).isTrue();
         assertThat(Completeness.isComplete("SELECT 'a\n")).isFalse();
     }

@@ -93,6 +93,16 @@ class PromptTest {
     }
 
     @Test
+    void a_statement_that_writes_waits_for_its_semicolon() throws Exception {
+        try (Typist typist = sit("xterm-256color", 80)) {
+            typist.type("DELETE FROM cars\r", "...");
+            typist.enter("WHERE _id = 1;");
+            typist.enter("SELECT make FROM cars");
+            assertThat(typist.shown()).contains("東京\n(1 row), ");
+        }
+    }
+
+    @Test
     void an_empty_line_ends_a_statement_that_lacks_something() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             typist.type("SELECT * FROM\r", "...");

@@ -66,6 +66,31 @@ class ScriptTest {
     }
 
     @Test
+    void a_statement_that_writes_goes_on_after_an_empty_line_unless_another_begins() {
+        String input = """
+                INSERT INTO cars DOCUMENTS ({'_id':'a'}), ({'_id':'b'})
+
+                DELETE FROM cars
+
+                -- only one
+
+                WHERE _id = 'a';
+                UPDATE cars
+
+                SET n = 1
+
+                SELECT * FROM cars
+                """;
+        assertThat(run(OutputFormat.JSON, input)).as(err.toString()).isZero();
+        assertThat(out.toString()).isEqualTo("""
+                {"commitId":1,"mutatedDocumentIds":["a","b"]}
+                {"commitId":2,"mutatedDocumentIds":["a"]}
+                {"commitId":3,"mutatedDocumentIds":["b"]}
+                {"_id":"b","n":1}
+                """);
+    }
+
+    @Test
     void the_first_error_ends_it_with_its_place() {
         String input = "INSERT INTO c DOCUMENTS ({'_id': 1});\n\nSELECT *\nFORM c;\nDELETE FROM c;\n";
         assertThat(run(OutputFormat.TABLE, input)).isEqualTo(1);
