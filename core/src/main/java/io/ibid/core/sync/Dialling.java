@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,16 +20,8 @@ final class Dialling {
     private static final Logger log = Logs.of(Dialling.class);
 
     private static final long WAIT_MS_MIN = 100;
-    private static final long SHORT_WAIT_MS_MAX = 1_000;
-    private static final long LONG_WAIT_MS_MAX = 5_000;
-    private static final long SHORT_WAITS_FOR_MS = 30_000;
-    /** Where somebody has to change a setting first. */
-    private static final long LASTING_WAIT_MS_MAX = 30_000;
 
     private static final int JITTER_PERCENT = 20;
-
-    /** A partner that is just being started or stopped may end a link without a word, but not so often. */
-    private static final int SILENT_ENDS_TOLD = 4;
 
     private final Env env;
     private final String address;
@@ -116,7 +109,7 @@ final class Dialling {
 
     /** The session ended before anybody said who he is, or what is wrong. {@link #ended} follows. */
     void endedSilently(String reason) {
-        if (++silentEnds == SILENT_ENDS_TOLD) {
+        if (SyncThreshold.DIAL_SILENT_CLOSES.observe(++silentEnds == SyncThreshold.DIAL_SILENT_CLOSES.value())) {
             log.warn(
                     "{} takes connections and does not greet as a peer does ({}); is it another program's port?",
                     address,
@@ -146,12 +139,14 @@ final class Dialling {
         if (waitMs == WAIT_MS_MIN) {
             unreachableSinceMs = nowMs;
         }
-        boolean isLong = nowMs - unreachableSinceMs >= SHORT_WAITS_FOR_MS;
-        long waitMsMax = isLasting ? LASTING_WAIT_MS_MAX : isLong ? LONG_WAIT_MS_MAX : SHORT_WAIT_MS_MAX;
-        long base = Math.max(Math.min(waitMs, waitMsMax), atLeastMs);
+        boolean isLong = SyncThreshold.DIAL_SHORT_OUTAGE_MS.isReachedBy(nowMs - unreachableSinceMs);
+        SyncThreshold backoff = isLasting
+                ? SyncThreshold.DIAL_MISCONFIGURED_BACKOFF_MS
+                : isLong ? SyncThreshold.DIAL_LONG_BACKOFF_MS : SyncThreshold.DIAL_SHORT_BACKOFF_MS;
+        long base = Math.max(backoff.cap(waitMs), atLeastMs);
         long jitter = base * JITTER_PERCENT / 100;
         long delayMs = base - jitter + env.randomness().below(2 * jitter + 1);
-        waitMs = Math.min(2 * waitMs, waitMsMax);
+        waitMs = backoff.cap(2 * waitMs);
         timer = env.timers().after(delayMs, this::dial);
     }
 

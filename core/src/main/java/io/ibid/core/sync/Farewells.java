@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.env.Logs;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,8 +16,6 @@ import org.slf4j.Logger;
  */
 final class Farewells {
     private static final Logger log = Logs.of(Farewells.class);
-
-    private static final int PARTNERS_MAX = 1_000;
 
     private final SortedMap<String, SortedSet<String>> warnings = new TreeMap<>();
 
@@ -32,7 +31,7 @@ final class Farewells {
     }
 
     private boolean isNew(String place, String what) {
-        if (warnings.size() >= PARTNERS_MAX && !warnings.containsKey(place)) {
+        if (SyncThreshold.WARNED_ADDRESSES.isReachedBy(warnings.size()) && !warnings.containsKey(place)) {
             warnings.clear();
         }
         return warnings.computeIfAbsent(place, none -> new TreeSet<>()).add(what);

@@ -3,7 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,7 +19,7 @@ record OversizedDocuments(SortedMap<DocumentKey, Long> commits) {
 
     static String complaint(DocumentKey key) {
         return "document " + key.id() + " in " + key.collection()
-                + " cannot be sent: what was written to it takes more than " + (Limits.ENTRY_BYTES_MAX >> 20)
+                + " cannot be sent: what was written to it takes more than " + (SyncThreshold.ENTRY_BYTES.value() >> 20)
                 + " MiB, concurrent versions of its fields included";
     }
 

@@ -17,6 +17,7 @@ import io.ibid.core.sync.receive.ReceiveSide;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.supply.SupplySide;
 import io.ibid.core.sync.supply.Waiting;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,6 @@ final class Partners {
     private static final Logger log = Logs.of(Partners.class);
 
     private static final long ROWS_AFTER_MS = 50;
-    private static final long SAVE_AFTER_MS = 60_000;
 
     private final Env env;
     private final Supplier<Published> published;
@@ -204,7 +204,10 @@ final class Partners {
         known.isUnsaved = true;
         if (!saveScheduled) {
             saveScheduled = true;
-            env.timers().after(SAVE_AFTER_MS, this::save);
+            env.timers().after(SyncThreshold.PEER_STATE_SAVE_MS.startTimer(), () -> {
+                SyncThreshold.PEER_STATE_SAVE_MS.expired();
+                save();
+            });
         }
         changed();
     }

@@ -9,6 +9,7 @@ import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.supply.SupplySide;
 import io.ibid.core.sync.supply.SupplyTally;
 import io.ibid.core.sync.supply.Waiting;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Locale;
@@ -145,7 +146,7 @@ record PeerStatus(
             long documents = unacknowledged.documents();
             long bytes = unacknowledged.bytes();
             for (Waiting.Place place : places) {
-                Waiting beyond = Waiting.beyond(now, place, storeId, Waiting.SHOWN_MAX);
+                Waiting beyond = Waiting.beyond(now, place, storeId, SyncThreshold.LAG_DOCUMENTS);
                 documents += beyond.documents();
                 bytes += beyond.bytes();
             }

@@ -1,24 +1,22 @@
 package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.TreeMap;
 
 /** How long peers that broke the protocol are kept away: longer each time, forgotten after an hour without. Loop only. */
 final class Penalties {
     private static final long FIRST_MS = 1_000;
-    private static final long MAX_MS = 600_000;
-    private static final long FORGOTTEN_AFTER_MS = 3_600_000;
-    private static final int PEERS_MAX = 1_000;
 
     private final TreeMap<PeerKey, Penalty> byPeer = new TreeMap<>();
 
     private record Penalty(long lengthMs, long untilMs, String reason) {}
 
     void add(PeerKey peer, String reason, long nowMs) {
-        byPeer.values().removeIf(penalty -> nowMs - penalty.untilMs() > FORGOTTEN_AFTER_MS);
+        byPeer.values().removeIf(penalty -> SyncThreshold.PENALTY_MEMORY_MS.isExceededBy(nowMs - penalty.untilMs()));
         Penalty last = byPeer.get(peer);
-        long lengthMs = last == null ? FIRST_MS : Math.min(2 * last.lengthMs(), MAX_MS);
-        if (last != null || byPeer.size() < PEERS_MAX) {
+        long lengthMs = last == null ? FIRST_MS : SyncThreshold.PENALTY_MS.cap(2 * last.lengthMs());
+        if (last != null || !SyncThreshold.PENALIZED_PEERS.isReachedBy(byPeer.size())) {
             byPeer.put(peer, new Penalty(lengthMs, nowMs + lengthMs, reason));
         }
     }

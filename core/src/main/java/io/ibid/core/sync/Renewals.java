@@ -5,6 +5,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.threshold.SyncThreshold;
 import org.slf4j.Logger;
 
 /**
@@ -13,8 +14,6 @@ import org.slf4j.Logger;
  */
 final class Renewals {
     private static final Logger log = Logs.of(Renewals.class);
-
-    private static final long PAUSE_MS = 3_600_000;
 
     private final Clock clock;
     private final Writer writer;
@@ -30,10 +29,10 @@ final class Renewals {
 
     void request(String why) {
         long nowMs = clock.monotonicMs();
-        if (nowMs < notBeforeMs) {
+        if (!SyncThreshold.STORE_RENEWAL_PAUSE_MS.observe(nowMs >= notBeforeMs)) {
             return;
         }
-        notBeforeMs = nowMs + PAUSE_MS;
+        notBeforeMs = nowMs + SyncThreshold.STORE_RENEWAL_PAUSE_MS.value();
         log.error("this store was restored or copied ({}): it goes on under a new store id", why);
         writer.submit(Head::renewal, decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {

@@ -2,7 +2,172 @@ package io.ibid.core.threshold;
 
 /** Thresholds of sync sessions. */
 public enum SyncThreshold implements Threshold {
-    ;
+    // ---- dialing and penalties
+
+    /** The longest delay between two dials while an outage is short. */
+    DIAL_SHORT_BACKOFF_MS(Range.tunable(1_000, 100, 400)),
+    /** The longest delay between two dials once an outage is long. */
+    DIAL_LONG_BACKOFF_MS(Range.tunable(5_000, 400, 1_000)),
+    /** The longest delay between two dials that fail until a setting is changed. */
+    DIAL_MISCONFIGURED_BACKOFF_MS(Range.tunable(30_000, 400, 2_000)),
+    /** The time from which an outage counts as long. */
+    DIAL_SHORT_OUTAGE_MS(Range.tunable(30_000, 200, 2_000)),
+    /** Connections in a row that close without a handshake before a warning is logged. */
+    DIAL_SILENT_CLOSES(Range.tunable(4, 1, 2)),
+    /** Addresses whose warnings are remembered so that they are not repeated. */
+    WARNED_ADDRESSES(Range.tunable(1_000, 1, 2)),
+    /** The longest time for which a peer that broke the protocol is rejected. */
+    PENALTY_MS(Range.tunable(600_000, 1_000, 2_000)),
+    /** The time after which an expired penalty no longer lengthens the next one. */
+    PENALTY_MEMORY_MS(Range.limit(3_600_000)),
+    /** Peers that can have a penalty at once. */
+    PENALIZED_PEERS(Range.limit(1_000)),
+    /** The least time between two changes of the store id that remote peers cause. */
+    STORE_RENEWAL_PAUSE_MS(Range.limit(3_600_000)),
+    /** The longest time for which senders are asked to stay away when the disk fails. */
+    STORAGE_BACKOFF_MS(Range.tunable(30_000, 2_000, 4_000)),
+
+    // ---- sessions
+
+    /** The time that a remote peer has for HELLO, and again for RESUME. */
+    HANDSHAKE_TIMEOUT_MS(Range.limit(10_000)),
+    /** The silence after which a PING is sent. */
+    KEEPALIVE_INTERVAL_MS(Range.tunable(4_000, 500, 2_000)),
+    /** The silence after which a link counts as dead. */
+    KEEPALIVE_TIMEOUT_MS(Range.limit(12_000)),
+    /** The size from which a frame is sent without waiting for further messages. */
+    FRAME_FLUSH_BYTES(Range.tunable(16 << 10, 1, 200)),
+    /** The longest delay before the progress of remote peers is stored. */
+    PEER_STATE_SAVE_MS(Range.tunable(60_000, 100, 2_000)),
+    /** The longest delay before a resume token that came without documents is stored. */
+    TOKEN_SAVE_MS(Range.tunable(60_000, 100, 2_000)),
+
+    // ---- the wire: both ends must use the same values
+
+    /** The largest frame, uncompressed. */
+    FRAME_BYTES(Range.limit(1 << 20)),
+    /** The largest change of one document; it may span many frames. */
+    ENTRY_BYTES(Range.limit(16 << 20)),
+    /** Items of one list in a message. */
+    LIST_ITEMS(Range.tunable(10_000, 16, 24)),
+    /** Bytes that a sender puts into one list; the rest follows in the next message. */
+    LIST_BYTES(Range.tunable(256 << 10, 50, 400)),
+    /** The longest text of an ERROR; the sender cuts off the rest. */
+    ERROR_TEXT_BYTES(Range.tunable(1 << 10, 40, 60)),
+    /** Numbers in a dictionary of actors, collections or paths. */
+    DICTIONARY_ITEMS(Range.tunable(4_096, 1, 8)),
+    /** Numbers in a dictionary of documents. */
+    DICTIONARY_DOCUMENTS(Range.tunable(256, 1, 8)),
+    /** The longest value that gets a number, so that a remote peer cannot make a dictionary huge. */
+    DICTIONARY_VALUE_BYTES(Range.tunable(256, 2, 12)),
+    /** The longest version vector that a dictionary keeps with its document. */
+    DICTIONARY_VECTOR_ACTORS(Range.tunable(64, 0, 2)),
+    /** What a sender may send on a lane before it is granted credit. */
+    INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
+    /** Documents that one HELD request asks about. */
+    HELD_CANDIDATES(Range.tunable(10_000, 1, 8)),
+    /** Members of the filter that answers HELD; with more the sender lists its candidates. */
+    HELD_FILTER_ITEMS(Range.tunable(64_000, 1, 8)),
+
+    // ---- subscriptions
+
+    /** Queries that a remote peer may have at once. */
+    SUBSCRIPTIONS(Range.limit(4_096)),
+    /** The longest text of a subscription. */
+    SUBSCRIPTION_TEXT_CHARS(Range.limit(64 << 10)),
+    /** Cancelled queries whose position a resume token keeps. */
+    PARKED_QUERIES(Range.tunable(256, 0, 2)),
+    /** How long a resume token keeps the position of a cancelled query. */
+    PARKED_QUERY_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
+    /** Queries of remote peers that are kept compiled for other sessions. */
+    COMPILED_QUERIES(Range.tunable(1_000, 0, 2)),
+    /** The longest query that is kept compiled for other sessions. */
+    COMPILED_QUERY_CHARS(Range.tunable(1_000, 20, 50)),
+    /** Collections whose tombstones keep the fields that subscriptions select by. */
+    ROUTED_COLLECTIONS(Range.limit(1_000)),
+    /** Fields of one collection that its tombstones keep. */
+    ROUTING_FIELDS(Range.limit(16)),
+
+    // ---- sending
+
+    /** The bytes queued on a link above which the sender stops reading documents. */
+    LINK_QUEUE_BYTES(Range.tunable(256 << 10, 200, 4_000)),
+    /** A link that drains within this time is given more of a backfill at once. */
+    LINK_FAST_DRAIN_MS(Range.limit(5)),
+    /** A link that takes this long to drain is given less of a backfill at once. */
+    LINK_SLOW_DRAIN_MS(Range.tunable(40, 6, 10)),
+    /** The idle time after which a sender resets its dictionaries to save memory. */
+    IDLE_DICTIONARY_MS(Range.tunable(10_000, 0, 1_000)),
+    /** The largest buffer that an empty lane keeps. */
+    LANE_BUFFER_BYTES(Range.tunable(64 << 10, 0, 200)),
+    /** Entries of the change index that are kept in memory for senders that are up to date. */
+    RECENT_CHANGES(Range.tunable(64, 1, 4)),
+    /** Entries of the change index that a sender reads before it yields the loop. */
+    CHANGE_SCAN_ENTRIES(Range.tunable(1_000, 1, 8)),
+    /** Changed documents that are matched against subscriptions before the sender yields the loop. */
+    BACKLOG_STEP_DOCUMENTS(Range.tunable(64, 1, 4)),
+    /** Commits that may wait to be matched against subscriptions; each holds a snapshot. */
+    BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
+    /** Evictions of the remote peer that a sender remembers one by one. */
+    REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
+    /** Documents that may wait to be sent out of turn. */
+    OUT_OF_TURN_DOCUMENTS(Range.limit(100_000)),
+    /** Requests for the same document in one unit that end the session. */
+    NEEDS_PER_DOCUMENT(Range.limit(8)),
+    /** The delay of a CUT for commits that did not concern the remote peer. */
+    EMPTY_UNIT_MS(Range.tunable(1_000, 0, 100)),
+    /** The delay of a CUT for commits that all came from the remote peer. */
+    OWN_EMPTY_UNIT_MS(Range.tunable(30_000, 0, 1_000)),
+    /** Documents that are counted to estimate a backfill. */
+    ESTIMATE_DOCUMENTS(Range.tunable(1_000, 1, 8)),
+    /** Documents of a collection whose size is read for an estimate. */
+    ESTIMATE_SAMPLES(Range.tunable(8, 1, 2)),
+    /** Documents that are counted for the lag in {@code system:sync_peers}. */
+    LAG_DOCUMENTS(Range.limit(10_000)),
+    /** The time that a receiver has to answer HELD or RECON, which may take a scan of a collection. */
+    REQUEST_TIMEOUT_MS(Range.limit(60_000)),
+
+    // ---- receiving
+
+    /** Evictions that a new session reports; with more it starts without its resume token. */
+    RESUME_EVICTIONS(Range.tunable(10_000, 0, 4)),
+    /** Senders whose newest resume token is kept in memory. */
+    CACHED_TOKENS(Range.limit(1_000)),
+    /** How long an interrupted backfill stays staged for the next session. */
+    INTERRUPTED_BACKFILL_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
+    /** How long other peers wait for a progressive initial sync whose server is away. */
+    PROGRESSIVE_SYNC_WAIT_MS(Range.limit(60_000)),
+    /** How long one unit may keep the staging area full. */
+    STAGING_FULL_MS(Range.limit(60_000)),
+    /** Staged entries that one batch removes from the scratch storage. */
+    STAGING_REMOVALS(Range.tunable(10_000, 1, 8)),
+    /** The longest base delay for which a receiver waits for a change that it knows only by a digest. */
+    LAZY_WAIT_MS(Range.tunable(800, 100, 200)),
+    /** Digests in a row that no other peer follows up before a link becomes eager again. */
+    LAZY_MISSES(Range.limit(2)),
+    /** The longest time for which a link stays eager after it was needed. */
+    EAGER_PAUSE_MS(Range.tunable(600_000, 2_000, 3_000)),
+
+    // ---- reconciliation
+
+    /** Documents of a query that can be reconciled, at 32 bytes each; a larger query is sent whole. */
+    RECONCILED_DOCUMENTS(Range.tunable(1 << 21, 4, 40)),
+    /** A receiver that has this many documents more than eight times the sender's takes all without comparing. */
+    RECONCILIATION_SURPLUS_DOCUMENTS(Range.tunable(1_000, 0, 4)),
+    /** Rounds after which a receiver gives up; a sender allows twice as many. */
+    RECONCILIATION_ROUNDS(Range.tunable(32, 1, 3)),
+    /** Differing documents that a receiver asks for by name; a sender allows a fifth more. */
+    RECONCILIATION_WANTED(Range.tunable(50_000, 1, 8)),
+    /** Documents that only the receiver has and offers to a sender that may have purged their tombstones. */
+    RECONCILIATION_OFFERED(Range.limit(100_000)),
+    /** Documents of one range that are listed instead of split. */
+    RECONCILIATION_LISTED_ITEMS(Range.tunable(1_000, 8, 12)),
+    /** Ranges and documents after which a message sums up the rest. */
+    RECONCILIATION_MESSAGE_ITEMS(Range.tunable(8_000, 4, 40)),
+    /** The time between two comparisons of complete queries. */
+    ANTI_ENTROPY_INTERVAL_MS(Range.limit(24 * 3_600_000L)),
+    /** The least time between two comparisons of one query that a sender accepts. */
+    ANTI_ENTROPY_PAUSE_MS(Range.limit(3_600_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

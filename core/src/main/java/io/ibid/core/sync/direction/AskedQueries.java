@@ -2,15 +2,13 @@ package io.ibid.core.sync.direction;
 
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.partner.QueryKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /** What partners have subscribed to last. Most devices of an application ask for the same, so it is compiled and kept once. Loop only. */
 public final class AskedQueries {
-    private static final int SIZE_MAX = 1_000;
-    private static final int TEXT_MAX = 1_000;
-
     private final SequencedMap<QueryKey, SubscriptionQuery> byKey = new LinkedHashMap<>();
 
     /** Throws an {@link io.ibid.core.error.IbidException} for a text that is no such query. */
@@ -19,10 +17,10 @@ public final class AskedQueries {
         SubscriptionQuery known = byKey.get(key);
         if (known == null) {
             known = SubscriptionQuery.ofCanonical(text, arguments);
-            if (text.length() <= TEXT_MAX && arguments.isEmpty()) {
+            if (!SyncThreshold.COMPILED_QUERY_CHARS.isExceededBy(text.length()) && arguments.isEmpty()) {
                 byKey.put(key, known);
             }
-            if (byKey.size() > SIZE_MAX) {
+            if (SyncThreshold.COMPILED_QUERIES.isExceededBy(byKey.size())) {
                 byKey.pollFirstEntry();
             }
         }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.direction;
 
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -9,8 +10,6 @@ import java.util.TreeMap;
 
 /** Downloads that broke off with their session, until their supplier is met again or a day has passed. Loop only. */
 public final class BrokenDownloads {
-    private static final long KEPT_MS = 24 * 3_600_000L;
-
     private final Scratch scratch;
     private final Timers timers;
     private final SortedMap<StoreId, List<Kept>> bySupplier = new TreeMap<>();
@@ -23,7 +22,8 @@ public final class BrokenDownloads {
     }
 
     void leave(StoreId supplier, Leftover download) {
-        Timers.Timer end = timers.after(KEPT_MS, () -> {
+        Timers.Timer end = timers.after(SyncThreshold.INTERRUPTED_BACKFILL_MS.startTimer(), () -> {
+            SyncThreshold.INTERRUPTED_BACKFILL_MS.expired();
             bySupplier.getOrDefault(supplier, new ArrayList<>()).removeIf(one -> one.download() == download);
             discard(download);
         });

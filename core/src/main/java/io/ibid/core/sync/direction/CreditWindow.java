@@ -2,14 +2,12 @@ package io.ibid.core.sync.direction;
 
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 
 /** How many bytes a supplier may have sent on a lane: so many more than were put away here. Loop only. */
 public final class CreditWindow {
-    /** What a supplier may send before it was granted anything. */
-    public static final long INITIAL_BYTES = 64 << 10;
-
     private final long windowBytes;
-    private long granted = INITIAL_BYTES;
+    private long granted = SyncThreshold.INITIAL_CREDIT_BYTES.value();
     private long received;
     private long putAway;
 
@@ -19,6 +17,7 @@ public final class CreditWindow {
 
     public void received(int bytes) {
         received += bytes;
+        SyncThreshold.INITIAL_CREDIT_BYTES.observe(received > SyncThreshold.INITIAL_CREDIT_BYTES.value());
         if (received > granted) {
             throw new ProtocolException(
                     FaultCode.CREDIT, "CHUNK up to byte " + received + "; " + granted + " were granted");

@@ -4,6 +4,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * once. Loop only.
  */
 public final class FreshChanges {
-    private static final int ENTRIES_MAX = 64;
-
     private List<ChangeEntry> entries = new ArrayList<>();
     private long from;
     private long upTo;
@@ -27,7 +26,7 @@ public final class FreshChanges {
             startBehind(commit.id() - 1);
         }
         List<ChangeEntry> more = commit.isLarge() ? null : entriesOf(commit);
-        if (more == null || entries.size() + more.size() > ENTRIES_MAX) {
+        if (more == null || SyncThreshold.RECENT_CHANGES.isExceededBy(entries.size() + more.size())) {
             startBehind(commit.id());
         } else {
             entries.addAll(more);
@@ -45,7 +44,7 @@ public final class FreshChanges {
     private static @Nullable List<ChangeEntry> entriesOf(Commit commit) {
         TreeMap<DocumentKey, ChangeEntry> sorted = new TreeMap<>();
         for (Touch touch : commit.touched()) {
-            if (sorted.size() == ENTRIES_MAX) {
+            if (SyncThreshold.RECENT_CHANGES.isReachedBy(sorted.size())) {
                 return null;
             }
             sorted.put(touch.key(), new ChangeEntry(commit.id(), touch.key(), touch.evicted(), touch.origin()));

@@ -3,6 +3,7 @@ package io.ibid.core.sync.direction;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedSet;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * changed something or was saved for its own sake; of many suppliers the ones that were heard of longest ago are left to it. Loop only.
  */
 public final class KnownTokens {
-    private static final int SUPPLIERS_MAX = 1_000;
-
     private final Map<StoreId, ResumeToken> bySupplier = new LinkedHashMap<>();
 
     /** The newest token that is true of what is durable here; null when only the store may know one. */
@@ -26,7 +25,7 @@ public final class KnownTokens {
 
     public void put(StoreId supplier, ResumeToken token) {
         bySupplier.remove(supplier);
-        if (bySupplier.size() == SUPPLIERS_MAX) {
+        if (SyncThreshold.CACHED_TOKENS.isReachedBy(bySupplier.size())) {
             bySupplier.remove(bySupplier.keySet().iterator().next());
         }
         bySupplier.put(supplier, token);

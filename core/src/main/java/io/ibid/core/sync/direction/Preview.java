@@ -3,6 +3,7 @@ package io.ibid.core.sync.direction;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.QueryKey;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * away. Loop only.
  */
 public final class Preview {
-    private static final long PATIENCE_MS = 60_000;
-
     private final Timers timers;
     private final Runnable onEnd;
     private final SortedSet<QueryKey> shown = new TreeSet<>();
@@ -52,7 +51,10 @@ public final class Preview {
     /** The supplier is gone, perhaps for good. */
     void left(StoreId who) {
         if (who.equals(supplier) && patience == null) {
-            patience = timers.after(PATIENCE_MS, () -> end(who));
+            patience = timers.after(SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.startTimer(), () -> {
+                SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.expired();
+                end(who);
+            });
         }
     }
 

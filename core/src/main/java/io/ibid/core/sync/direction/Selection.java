@@ -9,6 +9,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param query null: everything
  */
 public record Selection(List<String> collections, @Nullable SubscriptionQuery query) {
-    /** 64 MiB. Who has more does not compare, but sends or takes all of it. */
-    private static final int ITEMS_MAX = 1 << 21;
-
     public static Selection of(@Nullable SubscriptionQuery query, Published published) {
         if (query != null) {
             return new Selection(query.isSystem() ? List.of() : List.of(query.collection()), query);
@@ -59,7 +57,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
             try (RecordScan scan = published.records(collection)) {
                 for (Record record = scan.next(); record != null; record = scan.next()) {
                     if (selects(record) && passes.test(record.key())) {
-                        if (items.size() == ITEMS_MAX) {
+                        if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
                             return null;
                         }
                         items.add(hash.item(record.key(), record.vv()));

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.direction;
 
 import io.ibid.core.env.Clock;
+import io.ibid.core.threshold.SyncThreshold;
 
 /**
  * How long suppliers are asked to stay away when this database could not keep what they sent, since its disk is full or broken: all of them as
@@ -8,7 +9,6 @@ import io.ibid.core.env.Clock;
  */
 public final class Setback {
     private static final long WAIT_MS_MIN = 2_000;
-    private static final long WAIT_MS_MAX = 30_000;
 
     private final Clock clock;
     private long waitMs = WAIT_MS_MIN;
@@ -23,7 +23,7 @@ public final class Setback {
         long nowMs = clock.monotonicMs();
         if (nowMs >= untilMs) {
             untilMs = nowMs + waitMs;
-            waitMs = Math.min(2 * waitMs, WAIT_MS_MAX);
+            waitMs = SyncThreshold.STORAGE_BACKOFF_MS.cap(2 * waitMs);
         }
         return Math.max(1, untilMs - nowMs);
     }

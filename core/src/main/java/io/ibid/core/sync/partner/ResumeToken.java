@@ -2,6 +2,7 @@ package io.ibid.core.sync.partner;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -39,7 +40,6 @@ public record ResumeToken(
         SortedMap<QueryKey, Mark> parked,
         long comparedMs,
         @Nullable Partial partial) {
-
     /**
      * A download of which a part is applied.
      *
@@ -62,12 +62,6 @@ public record ResumeToken(
      * @param untilMs since 1970; later nobody is expected to come back to it
      */
     public record Mark(long commit, int chain, long tag, long untilMs) {}
-
-    /** Parked queries beyond this number are dropped, those that were parked first before others. */
-    static final int PARKED_MAX = 256;
-
-    /** How long a query stays parked. */
-    static final long PARKED_MS = 24 * 3_600_000L;
 
     private static final int FORMAT = 5;
     /** Without {@link #partial}. */
@@ -226,13 +220,22 @@ public record ResumeToken(
         for (QueryKey key : complete) {
             // A server always wants everything.
             if (!nowComplete.contains(key) && !key.isEverything()) {
-                nowParked.put(key, new Mark(commit, chain, tags.getOrDefault(key.collection(), 0L), nowMs + PARKED_MS));
+                nowParked.put(
+                        key,
+                        new Mark(
+                                commit,
+                                chain,
+                                tags.getOrDefault(key.collection(), 0L),
+                                nowMs + SyncThreshold.PARKED_QUERY_MS.value()));
             }
         }
         nowParked.keySet().removeAll(nowComplete);
         // A clock that was set back would keep them for longer.
-        nowParked.values().removeIf(mark -> mark.untilMs() <= nowMs || mark.untilMs() > nowMs + PARKED_MS);
-        while (nowParked.size() > PARKED_MAX) {
+        nowParked
+                .values()
+                .removeIf(mark -> SyncThreshold.PARKED_QUERY_MS.observe(mark.untilMs() <= nowMs)
+                        || mark.untilMs() > nowMs + SyncThreshold.PARKED_QUERY_MS.value());
+        while (SyncThreshold.PARKED_QUERIES.isExceededBy(nowParked.size())) {
             nowParked.remove(oldest(nowParked));
         }
         return nowParked;

@@ -2,6 +2,7 @@ package io.ibid.core.sync.partner;
 
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.decision.HintFields;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -13,17 +14,19 @@ import java.util.TreeSet;
  * its way to who would have wanted the document. Added to on the loop, read by any thread.
  */
 public final class RoutingFields implements HintFields {
-    private static final int COLLECTIONS_MAX = 1_000;
-    private static final int FIELDS_MAX = 16;
-
     private volatile SortedMap<String, SortedSet<String>> byCollection = Collections.emptySortedMap();
 
     /** Somebody selects by this query. Of too many fields the first ones count: a hint has little room. */
     public void add(SubscriptionQuery query) {
         SortedSet<String> known = of(query.collection());
         SortedSet<String> more = new TreeSet<>(known);
-        query.fields().stream().limit(FIELDS_MAX - known.size()).forEach(field -> more.add(field));
-        if (more.size() > known.size() && (!known.isEmpty() || byCollection.size() < COLLECTIONS_MAX)) {
+        for (String field : query.fields()) {
+            if (!SyncThreshold.ROUTING_FIELDS.isReachedBy(more.size())) {
+                more.add(field);
+            }
+        }
+        if (more.size() > known.size()
+                && (!known.isEmpty() || !SyncThreshold.ROUTED_COLLECTIONS.isReachedBy(byCollection.size()))) {
             SortedMap<String, SortedSet<String>> changed = new TreeMap<>(byCollection);
             changed.put(query.collection(), Collections.unmodifiableSortedSet(more));
             byCollection = changed;

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.sync.direction.DirectionHost;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
 /**
@@ -8,7 +9,6 @@ import java.util.List;
  * whatever it came from: a mistake, a damaged disk, or a change that passed somebody who did not subscribe to it. Loop only.
  */
 final class DailyComparison {
-    private static final long DAY_MS = 24 * 3_600_000L;
     /** So that not all who began together compare together. */
     private static final long SPREAD_MS = 3_600_000;
 
@@ -36,14 +36,15 @@ final class DailyComparison {
         long nowMs = host.env().clock().wallMs();
         // With nothing complete yet, or a clock that was set back, a day from now.
         long dueMs = (comparedMs > nowMs ? nowMs : comparedMs)
-                + DAY_MS
+                + SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value()
                 - SPREAD_MS
                 + host.env().randomness().below(2 * SPREAD_MS);
         nextMs = host.env().clock().monotonicMs() + Math.max(WAIT_MS_MIN, dueMs - nowMs);
     }
 
     boolean isDue() {
-        return host.env().clock().monotonicMs() >= nextMs && reconciliation.isIdle();
+        return SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(host.env().clock().monotonicMs() >= nextMs)
+                && reconciliation.isIdle();
     }
 
     /** @param queries the numbers of the complete ones */

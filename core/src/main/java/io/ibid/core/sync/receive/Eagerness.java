@@ -5,6 +5,7 @@ import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.direction.EagerLinks;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 
 /**
  * Whether a supplier sends its changes or only says which there are. When a unit brought nothing that another supplier had not brought before, word is
@@ -15,13 +16,8 @@ final class Eagerness implements EagerLinks.Link {
     /** What others may bring is waited for this long, and up to three times as long. */
     private static final long PATIENCE_MS = 100;
 
-    private static final long PATIENCE_MS_MAX = 800;
-    /** One late change is asked for by itself: it says nothing of the next ones. */
-    private static final int MISSES_MAX = 2;
     /** After it was asked for changes again a supplier is not silenced for so long; each time twice as long. */
     private static final long PAUSE_MS = 2_000;
-
-    private static final long PAUSE_MS_MAX = 600_000;
 
     private final DirectionHost host;
     private final Conversation session;
@@ -66,7 +62,7 @@ final class Eagerness implements EagerLinks.Link {
     /** What was asked for in this unit has come from somebody else in the meantime, or it has not. */
     private void learn(boolean wasAllKnown) {
         if (hasMissed && wasAllKnown) {
-            patienceMs = Math.min(2 * patienceMs, PATIENCE_MS_MAX);
+            patienceMs = SyncThreshold.LAZY_WAIT_MS.cap(2 * patienceMs);
         } else if (hasMissed) {
             patienceMs = Math.max(patienceMs / 2, PATIENCE_MS);
         }
@@ -95,11 +91,11 @@ final class Eagerness implements EagerLinks.Link {
         // With what was asked for comes word of newer changes: while they go on, the unit would never be whole.
         misses += hasMissed ? 1 : 0;
         hasMissed = isLazy;
-        if (isLazy && misses + 1 >= MISSES_MAX) {
+        if (isLazy && SyncThreshold.LAZY_MISSES.isReachedBy(misses + 1)) {
             hasMissed = false;
             misses = 0;
             eagerUntilMs = nowMs() + pauseMs;
-            pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+            pauseMs = SyncThreshold.EAGER_PAUSE_MS.cap(2 * pauseMs);
             beEager();
         }
         return false;

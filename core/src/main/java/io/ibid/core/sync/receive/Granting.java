@@ -10,6 +10,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -21,7 +22,6 @@ final class Granting {
     private static final Logger log = Logs.of(Granting.class);
 
     private static final long LOOK_AGAIN_MS = 1_000;
-    private static final long ENDLESS_MS = 60_000;
 
     private final DirectionHost host;
     private final Conversation session;
@@ -92,7 +92,8 @@ final class Granting {
         // Less than a supplier may send in one go fills nothing, and behind a CUT it waits for us.
         boolean isEndless = quota.isFull() && staged > host.config().creditBytes() && !application.isBusy();
         endlessFromMs = isEndless ? Math.min(endlessFromMs, nowMs) : Long.MAX_VALUE;
-        if (staged > host.config().stagingBytesMax() || (isEndless && nowMs - endlessFromMs >= ENDLESS_MS)) {
+        if (staged > host.config().stagingBytesMax()
+                || (isEndless && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - endlessFromMs))) {
             throw new ProtocolException(
                     FaultCode.LIMIT,
                     "a unit of more than " + staged + " bytes cannot be staged: staging_bytes_max allows "

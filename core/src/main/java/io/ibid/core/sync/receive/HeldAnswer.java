@@ -9,6 +9,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,7 @@ final class HeldAnswer {
     /** All that is held, or null when naming so many candidates is cheaper. */
     @Nullable
     HashFilter filter(int candidates, Published published, Storage scratch) {
-        int max = Math.min(HELD_PER_CANDIDATE * candidates + Long.BYTES, HashFilter.SIZE_MAX);
+        int max = SyncThreshold.HELD_FILTER_ITEMS.cap(HELD_PER_CANDIDATE * candidates + Long.BYTES);
         Collected collected = new Collected(max);
         walk(published, scratch, collected);
         return collected.isTooMuch ? null : HashFilter.of(collected.hashes, collected.size);

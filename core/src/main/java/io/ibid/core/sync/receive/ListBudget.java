@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.threshold.SyncThreshold;
 
 /** How many documents one message's list takes; the first one always fits. */
 final class ListBudget {
@@ -19,6 +19,7 @@ final class ListBudget {
                 + key.id().bytes().length
                 + BYTES_PER_ACTOR * actors;
         items++;
-        return items == 1 || (bytes <= Limits.LIST_BYTES_MAX && items <= Limits.LIST_ITEMS_MAX);
+        return items == 1
+                || !(SyncThreshold.LIST_BYTES.isExceededBy(bytes) || SyncThreshold.LIST_ITEMS.isExceededBy(items));
     }
 }

@@ -13,10 +13,10 @@ import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
 import io.ibid.core.sync.wire.FaultCode;
-import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,16 +35,10 @@ import org.jspecify.annotations.Nullable;
  * missing. One query at a time; walks run off the loop. Loop only.
  */
 final class ReceiveReconciliation {
-    private static final int MESSAGES_MAX = 32;
-    private static final int WANTED_MAX = 50_000;
-    private static final int SURPLUS_WANTED_MAX = 10_000;
-    private static final int SURPLUS_OFFERED_MAX = 100_000;
     private static final int BYTES_PER_WANTED = 9;
     private static final int BYTES_PER_ACTOR = 26;
     /** Who has so many times more than the supplier lets it send all rather than walk over its own documents. */
     private static final int OWN_PER_THEIRS_MAX = 8;
-
-    private static final int OWN_ALWAYS = 1_000;
 
     private final DirectionHost host;
     private final Conversation session;
@@ -179,7 +173,8 @@ final class ReceiveReconciliation {
         Published published = host.published();
         Selection selection = Selection.of(selects, published);
         long own = selection.documents(published);
-        boolean isMuch = own > OWN_ALWAYS + OWN_PER_THEIRS_MAX * theirDocuments;
+        boolean isMuch =
+                SyncThreshold.RECONCILIATION_SURPLUS_DOCUMENTS.isExceededBy(own - OWN_PER_THEIRS_MAX * theirDocuments);
         if (own == 0 || (isMuch && !offersSurplus(query, selection) && !compared.contains(query))) {
             published.close();
             session.send(new Message.Recon(query, new Reconciling.Open(Fingerprint.EMPTY)));
@@ -249,7 +244,9 @@ final class ReceiveReconciliation {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
         now.messages++;
-        if (reconciliation.wanted().size() > WANTED_MAX || now.messages > MESSAGES_MAX) {
+        if (SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
+                        reconciliation.wanted().size())
+                || SyncThreshold.RECONCILIATION_ROUNDS.isExceededBy(now.messages)) {
             say(now, new Reconciling.Plain());
             end();
         } else if (answer.isEmpty()) {
@@ -269,7 +266,7 @@ final class ReceiveReconciliation {
         surplus.removeAll(reconciliation.wanted());
         TreeMap<Long, VersionVector> vectors = new TreeMap<>();
         reconciliation.wanted().forEach(hash -> vectors.put(hash, VersionVector.EMPTY));
-        if (now.selection.isFiltered() && surplus.size() <= SURPLUS_WANTED_MAX) {
+        if (now.selection.isFiltered() && surplus.size() <= SyncThreshold.RECONCILIATION_WANTED.value() / 5) {
             surplus.forEach(hash -> vectors.put(hash, VersionVector.EMPTY));
         }
         boolean offersSurplus = offersSurplus(now.query, now.selection);
@@ -280,7 +277,9 @@ final class ReceiveReconciliation {
                 published,
                 () -> now.selection.forEach(published, key.hash(), (record, hash) -> {
                     vectors.computeIfPresent(hash, (same, none) -> record.vv());
-                    if (offersSurplus && offered.size() < SURPLUS_OFFERED_MAX && surplus.contains(hash)) {
+                    if (offersSurplus
+                            && surplus.contains(hash)
+                            && !SyncThreshold.RECONCILIATION_OFFERED.isReachedBy(offered.size())) {
                         offered.add(record.key());
                     }
                 }),
@@ -297,7 +296,7 @@ final class ReceiveReconciliation {
         for (var entry : vectors.entrySet()) {
             part.add(new Reconciling.Wanted(entry.getKey(), entry.getValue()));
             bytes += BYTES_PER_WANTED + BYTES_PER_ACTOR * entry.getValue().size();
-            if (part.size() == Reconciling.WANTED_MAX || bytes > Limits.LIST_BYTES_MAX) {
+            if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size()) || SyncThreshold.LIST_BYTES.isExceededBy(bytes)) {
                 say(now, new Reconciling.Want(part, false));
                 part = new ArrayList<>();
                 bytes = 0;

@@ -19,6 +19,7 @@ import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,8 +32,6 @@ import java.util.function.Consumer;
  * a unit or all of it, and after any failure the token is exactly what the data is.
  */
 public final class ReceiveSide {
-    private static final int FORGET_DOCUMENTS_MAX = 10_000;
-
     private final DirectionHost host;
     private final Conversation session;
     private final Partner partner;
@@ -106,8 +105,10 @@ public final class ReceiveSide {
     private void readEvictions(Published published, long after, Consumer<List<DocumentKey>> then) {
         long head = published.commitId();
         List<DocumentKey> evicted = new ArrayList<>();
-        Runnable scan = () ->
-                evicted.addAll(after < head ? published.evictedAfter(after, FORGET_DOCUMENTS_MAX + 1) : List.of());
+        Runnable scan = () -> evicted.addAll(
+                after < head
+                        ? published.evictedAfter(after, SyncThreshold.RESUME_EVICTIONS.intValue() + 1)
+                        : List.of());
         host.env().offload().run(scan, failure -> {
             published.close();
             session.event(() -> {
@@ -126,7 +127,7 @@ public final class ReceiveSide {
         resumed = true;
         SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
         tokens.wanted(wanted);
-        if (evicted.size() > FORGET_DOCUMENTS_MAX) {
+        if (SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
             tokens.voided();
             reconciliation.offerSurplus(List.of());
         }

@@ -11,6 +11,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Scratch;
 import io.ibid.core.sync.direction.StagingRoom;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Segment {
     private static final byte TABLE = 'G';
-    private static final int REMOVALS_PER_BATCH = 10_000;
 
     private final long area;
     private final StagingRoom room;
@@ -125,10 +125,12 @@ final class Segment {
     void discard(Scratch scratch) {
         room.giveBack(keptBytes);
         scratch.quota().giveBack(bytes);
-        for (long from = 0; from < spilled; from += REMOVALS_PER_BATCH) {
+        long next = 0;
+        while (next < spilled) {
             Batch batch = new Batch();
-            for (long i = from; i < Math.min(spilled, from + REMOVALS_PER_BATCH); i++) {
-                batch.removeOnce(place(i));
+            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilled - next);
+            while (next < end) {
+                batch.removeOnce(place(next++));
             }
             // What cannot be removed is gone at the next start.
             scratch.write(batch, failure -> {});

@@ -11,6 +11,7 @@ import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.Collections;
 import java.util.List;
@@ -27,8 +28,6 @@ import org.slf4j.Logger;
  */
 final class TokenKeeping {
     private static final Logger log = Logs.of(TokenKeeping.class);
-
-    private static final long SAVE_AFTER_MS = 60_000;
 
     private final DirectionHost host;
     private final Partner supplier;
@@ -203,7 +202,7 @@ final class TokenKeeping {
             save();
         } else if (!saveScheduled) {
             saveScheduled = true;
-            host.env().timers().after(SAVE_AFTER_MS, this::saveLate);
+            host.env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), this::saveLate);
         }
     }
 
@@ -225,6 +224,7 @@ final class TokenKeeping {
     }
 
     private void saveLate() {
+        SyncThreshold.TOKEN_SAVE_MS.expired();
         saveScheduled = false;
         save();
     }

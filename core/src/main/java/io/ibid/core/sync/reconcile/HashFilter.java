@@ -1,5 +1,6 @@
 package io.ibid.core.sync.reconcile;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * first. Immutable.
  */
 public final class HashFilter {
-    /** More members make no filter. */
-    public static final int SIZE_MAX = 64_000;
-
     private static final int REST_BITS = 8;
 
     /** Ascending, below 256 times their number. */
@@ -26,7 +24,7 @@ public final class HashFilter {
 
     /** The filter of the first {@code size} hashes. */
     public static HashFilter of(long[] hashes, int size) {
-        if (size > SIZE_MAX) {
+        if (size > SyncThreshold.HELD_FILTER_ITEMS.value()) {
             throw new IllegalArgumentException("a filter of " + size + " hashes");
         }
         int[] places = new int[size];
@@ -81,7 +79,7 @@ public final class HashFilter {
      * @throws MalformedException when it is something else
      */
     public static HashFilter read(ByteReader in) {
-        int size = in.varint(SIZE_MAX);
+        int size = in.varint(SyncThreshold.HELD_FILTER_ITEMS.intValue());
         // Each member takes nine bits at least.
         if (size * (REST_BITS + 1L) > (long) in.remaining() * Byte.SIZE) {
             throw new MalformedException("a filter of " + size + " hashes in " + in.remaining() + " bytes");

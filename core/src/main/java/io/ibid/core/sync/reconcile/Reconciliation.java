@@ -1,5 +1,6 @@
 package io.ibid.core.sync.reconcile;
 
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -19,10 +20,6 @@ public final class Reconciliation {
     private static final int BRANCHES = 8;
     /** A side that has fewer documents than this in a range lists them. */
     private static final int LEAF = 8;
-    /** What is listed at once where the partner has next to nothing. */
-    private static final int LISTED_MAX = 1_000;
-    /** Ranges and items of one message; the rest is summed up and has its turn later. */
-    private static final int ANSWER_MAX = 8_000;
 
     private final ItemSet own;
     private final boolean isReceiver;
@@ -66,7 +63,8 @@ public final class Reconciliation {
                 throw new IllegalArgumentException("ranges that are not in order");
             }
             int to = own.indexOf(range.end());
-            if (answer.size > ANSWER_MAX && !(range.summary() instanceof Range.Settled)) {
+            if (SyncThreshold.RECONCILIATION_MESSAGE_ITEMS.isExceededBy(answer.size)
+                    && !(range.summary() instanceof Range.Settled)) {
                 answer.add(Place.END, new Range.Sum(own.fingerprint(from, own.size())));
                 break;
             }
@@ -101,7 +99,7 @@ public final class Reconciliation {
         if (isReceiver) {
             compare(theirs, start, end, from, to);
             answer.add(end, Range.SETTLED);
-        } else if (to - from > LISTED_MAX) {
+        } else if (SyncThreshold.RECONCILIATION_LISTED_ITEMS.isExceededBy(to - from)) {
             split(answer, from, to, end, BRANCHES);
         } else {
             List<Item> mine = own.items(from, to);

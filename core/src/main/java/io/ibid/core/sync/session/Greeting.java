@@ -9,9 +9,9 @@ import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.direction.SyncConfig;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
-import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import org.slf4j.Logger;
 
 /** The first words of a session: what this side says of itself, and whether what the partner says of itself will do. Loop only. */
@@ -56,7 +56,7 @@ final class Greeting {
                     hlc,
                     nonce,
                     Message.Hello.LANES | Message.Hello.LAZY | (config.compresses() ? Message.Hello.LZ4 : 0),
-                    Limits.FRAME_BYTES_MAX,
+                    SyncThreshold.FRAME_BYTES.intValue(),
                     host.tombstones().ownHours(),
                     link.credential());
         }

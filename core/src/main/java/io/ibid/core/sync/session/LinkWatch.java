@@ -1,11 +1,9 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.threshold.SyncThreshold;
+
 /** Judges a link by its silence alone: one that says nothing for a while is asked, one that does not answer is dead. Loop only. */
 final class LinkWatch {
-    private static final long GREETING_MS = 10_000;
-    private static final long PING_AFTER_MS = 4_000;
-    private static final long DEAD_AFTER_MS = 12_000;
-
     private final long startedMs;
     private long receivedMs;
     private long askedMs;
@@ -39,24 +37,28 @@ final class LinkWatch {
     }
 
     Verdict look(long nowMs, boolean isGreeted, boolean isResumed) {
-        if (!isGreeted && nowMs - startedMs >= GREETING_MS) {
-            return new Verdict.Rude("no HELLO within " + GREETING_MS + " ms");
+        if (!isGreeted && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy(nowMs - startedMs)) {
+            return new Verdict.Rude("no HELLO within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms");
         }
-        if (!isResumed && nowMs - startedMs >= 2 * GREETING_MS) {
-            return new Verdict.Rude("no RESUME within " + GREETING_MS + " ms after HELLO");
+        if (!isResumed && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy((nowMs - startedMs) / 2)) {
+            return new Verdict.Rude(
+                    "no RESUME within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms after HELLO");
         }
         long silentMs = nowMs - receivedMs;
-        if (silentMs >= DEAD_AFTER_MS) {
+        if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(silentMs)) {
             return new Verdict.Dead("silent for " + silentMs + " ms");
         }
         // Who only listens must speak up too: on a slow link the partner's question waits behind all that it has sent.
-        boolean asks =
-                isGreeted && Math.max(silentMs, nowMs - sentMs) >= PING_AFTER_MS && nowMs - askedMs >= PING_AFTER_MS;
+        long intervalMs = SyncThreshold.KEEPALIVE_INTERVAL_MS.value();
+        boolean asks = isGreeted
+                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(Math.max(silentMs, nowMs - sentMs))
+                && nowMs - askedMs >= intervalMs;
         if (asks) {
             askedMs = nowMs;
         }
-        long againMs =
-                silentMs < PING_AFTER_MS ? PING_AFTER_MS - silentMs : Math.min(PING_AFTER_MS, DEAD_AFTER_MS - silentMs);
+        long againMs = silentMs < intervalMs
+                ? intervalMs - silentMs
+                : Math.min(intervalMs, SyncThreshold.KEEPALIVE_TIMEOUT_MS.value() - silentMs);
         return new Verdict.Fine(asks, Math.max(againMs, 1));
     }
 }

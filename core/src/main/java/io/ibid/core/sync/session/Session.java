@@ -16,6 +16,7 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -32,8 +33,6 @@ public final class Session implements Link.Handler, Conversation {
     private static final Logger log = Logs.of(Session.class);
 
     private static final long DENIED_RETRY_MS = 1_000;
-
-    private static final int FRAME_BYTES = 16 << 10;
 
     private final SessionHost host;
     private final Link link;
@@ -237,7 +236,7 @@ public final class Session implements Link.Handler, Conversation {
             return;
         }
         out.add(message);
-        if (out.size() >= FRAME_BYTES) {
+        if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())) {
             flush();
         }
     }

@@ -5,8 +5,8 @@ import io.ibid.core.env.Link;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
-import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
 /** The conversations of one session on other channels than its own. They come last: documents first. Loop only. */
@@ -78,10 +78,10 @@ final class SideTalk {
     }
 
     void received(byte[] frame) {
-        if (frame.length > Limits.FRAME_BYTES_MAX) {
+        if (SyncThreshold.FRAME_BYTES.isExceededBy(frame.length)) {
             throw new ProtocolException(
                     FaultCode.LIMIT,
-                    "a frame of " + frame.length + " bytes; " + Limits.FRAME_BYTES_MAX + " are allowed");
+                    "a frame of " + frame.length + " bytes; " + SyncThreshold.FRAME_BYTES.value() + " are allowed");
         }
         for (int i = 0; i < sides.size(); i++) {
             if (host.sideChannels().get(i).number() == (frame[0] & 0xff)) {

@@ -5,6 +5,7 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Queue;
@@ -16,11 +17,6 @@ import org.jspecify.annotations.Nullable;
  * commit does not hold the loop. Loop only.
  */
 final class Backlog {
-    private static final int DOCUMENTS_PER_LOOK = 64;
-
-    /** Each holds on to a snapshot. */
-    static final int COMMITS_MAX = 4_096;
-
     private final SupplyLanes lanes;
     private final boolean ignoresDepartures;
     private final Queue<Pending> commits = new ArrayDeque<>(1);
@@ -60,13 +56,13 @@ final class Backlog {
 
     /** Whether commits come faster than they are looked at, and have for long. */
     boolean isOverrun() {
-        return commits.size() > COMMITS_MAX;
+        return SyncThreshold.BACKLOG_COMMITS.isExceededBy(commits.size());
     }
 
     /** Looks at some documents. */
     void look() {
         Pending pending = commits.peek();
-        for (int i = 0; i < DOCUMENTS_PER_LOOK && pending != null; i++) {
+        for (int i = 0; pending != null && !SyncThreshold.BACKLOG_STEP_DOCUMENTS.isReachedBy(i); i++) {
             if (pending.touched().hasNext()) {
                 look(pending, pending.touched().next());
             } else {

@@ -10,6 +10,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.FreshChanges;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * commit may hold more documents than a chunk. Loop only.
  */
 final class ChangeCursor {
-    private static final int ENTRIES_PER_RUN_MAX = 1_000;
-
     private final Interest interest;
     private final StoreId partner;
     private final Suspects suspects;
@@ -201,7 +200,7 @@ final class ChangeCursor {
             return takeFresh(snapshot, sink);
         }
         try (ChangeScan scan = snapshot.changes(interest.collections(), commit, document)) {
-            for (int i = 0; i < ENTRIES_PER_RUN_MAX; i++) {
+            for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
                 if (sink.isFull() || suspects.isFull()) {
                     return false;
                 }

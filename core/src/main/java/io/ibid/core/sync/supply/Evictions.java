@@ -3,6 +3,7 @@ package io.ibid.core.sync.supply;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,8 +13,6 @@ import java.util.TreeSet;
  * its mark is not what it has. Loop only.
  */
 final class Evictions {
-    private static final int SIZE_MAX = 10_000;
-
     private Set<DocumentKey> evicted = Collections.emptySet();
     private boolean isTooMuch;
     private long seen;
@@ -37,7 +36,7 @@ final class Evictions {
         }
         evicted = evicted.isEmpty() ? new TreeSet<>() : evicted;
         evicted.add(key);
-        if (evicted.size() > SIZE_MAX) {
+        if (SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(evicted.size())) {
             isTooMuch = true;
             evicted = Collections.emptySet();
         }

@@ -8,6 +8,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Names never cross the wire, only hashes that are keyed anew in each session. One question at a time. Loop only.
  */
 final class HeldInquiry {
-    /** A partner may have to walk a large collection for an answer. */
-    static final long ANSWER_MS = 60_000;
-
     private final Conversation session;
     private final Timers timers;
     private @Nullable Question open;
@@ -58,10 +56,13 @@ final class HeldInquiry {
         open = question;
         session.send(new Message.Held(question.collection, new Holding.Ask(question.documents.size())));
         timers.after(
-                ANSWER_MS,
+                SyncThreshold.REQUEST_TIMEOUT_MS.startTimer(),
                 () -> session.event(() -> {
                     if (open == question) {
-                        session.fail(FaultCode.BUSY, "HELD was not answered within " + ANSWER_MS + " ms");
+                        SyncThreshold.REQUEST_TIMEOUT_MS.expired();
+                        session.fail(
+                                FaultCode.BUSY,
+                                "HELD was not answered within " + SyncThreshold.REQUEST_TIMEOUT_MS.value() + " ms");
                     }
                 }));
     }

@@ -1,13 +1,13 @@
 package io.ibid.core.sync.supply;
 
+import io.ibid.core.threshold.SyncThreshold;
+
 /**
  * How much of backfills may wait on a link: what it sends in some ten milliseconds, so that a change that just happened never waits longer behind
  * them. Loop only.
  */
 final class LinkPace {
     private static final long BYTES_MIN = 16 << 10;
-    private static final long QUICK_MS = 5;
-    private static final long SLOW_MS = 40;
 
     private final long bytesMax;
     private long bytes = 64 << 10;
@@ -28,9 +28,9 @@ final class LinkPace {
     /** Nothing waits any more. */
     void drained(long nowMs) {
         long tookMs = nowMs - filledAtMs;
-        if (tookMs <= QUICK_MS) {
+        if (!SyncThreshold.LINK_FAST_DRAIN_MS.isExceededBy(tookMs)) {
             bytes = Math.min(2 * bytes, bytesMax);
-        } else if (tookMs >= SLOW_MS) {
+        } else if (SyncThreshold.LINK_SLOW_DRAIN_MS.isReachedBy(tookMs)) {
             bytes = Math.max(bytes / 2, BYTES_MIN);
         }
     }

@@ -10,6 +10,7 @@ import io.ibid.core.sync.partner.RoutingFields;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The queries of a partner by their numbers, whatever lane they travel on. Loop only. */
 final class PartnerQueries {
-    private static final int QUERIES_MAX = 4096;
-
     private final AskedQueries known;
     /** In the order of their numbers. */
     private List<WantedQuery> all = List.of();
@@ -57,8 +56,9 @@ final class PartnerQueries {
         }
         List<WantedQuery> added = new ArrayList<>();
         for (Message.Query query : subs.added()) {
-            if (byId.size() == QUERIES_MAX) {
-                throw new ProtocolException(FaultCode.LIMIT, "SUBS with more than " + QUERIES_MAX + " queries");
+            if (SyncThreshold.SUBSCRIPTIONS.isReachedBy(byId.size())) {
+                throw new ProtocolException(
+                        FaultCode.LIMIT, "SUBS with more than " + SyncThreshold.SUBSCRIPTIONS.value() + " queries");
             }
             if (query.id() == Message.Query.EVERYTHING && !partner.isServer()) {
                 throw new ProtocolException("SUBS for all collections from a peer that is no server");

@@ -1,13 +1,13 @@
 package io.ibid.core.sync.supply;
 
-import io.ibid.core.sync.direction.CreditWindow;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 
 /** How much of a lane's stream the partner lets a supplier send. It counts for the whole session, however often the lane is opened. Loop only. */
 final class SupplyCredit {
     private final int lane;
-    private long granted = CreditWindow.INITIAL_BYTES;
+    private long granted = SyncThreshold.INITIAL_CREDIT_BYTES.value();
     private long sent;
     private long pieces;
 

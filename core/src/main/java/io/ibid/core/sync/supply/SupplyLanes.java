@@ -8,6 +8,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -22,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * set of queries that is still behind. So a long download holds up nothing that is up to date. Loop only.
  */
 final class SupplyLanes {
-    private static final int OUT_OF_TURN_MAX = 100_000;
-
     private final StoreId partner;
     private final Supplier<Suspects> suspects;
     private final Function<SupplyCredit, SupplyStream> streams;
@@ -150,9 +149,12 @@ final class SupplyLanes {
     void on(Message.Forget forget) {
         evictions.on(forget);
         forget.documents().forEach(this::forgotten);
-        if (all().stream().mapToInt(lane -> lane.cursor().outOfTurn()).sum() > OUT_OF_TURN_MAX) {
+        if (SyncThreshold.OUT_OF_TURN_DOCUMENTS.isExceededBy(
+                all().stream().mapToInt(lane -> lane.cursor().outOfTurn()).sum())) {
             throw new ProtocolException(
-                    FaultCode.LIMIT, "FORGET: more than " + OUT_OF_TURN_MAX + " documents wait to be sent again");
+                    FaultCode.LIMIT,
+                    "FORGET: more than " + SyncThreshold.OUT_OF_TURN_DOCUMENTS.value()
+                            + " documents wait to be sent again");
         }
     }
 

@@ -9,6 +9,7 @@ import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * large as the partner's disk is slow), and after the batch window they are staged ahead. Loop only.
  */
 final class SupplyPump {
-    private static final long FORGET_AFTER_MS = 10_000;
-    private static final long QUEUED_BYTES_MAX = 256 << 10;
-
     private final DirectionHost host;
     private final Conversation session;
     private final StoreId partner;
@@ -39,7 +37,7 @@ final class SupplyPump {
     private final Backlog backlog;
     private final HeldInquiry inquiry;
     private final Alarm alarm;
-    private final LinkPace pace = new LinkPace(QUEUED_BYTES_MAX);
+    private final LinkPace pace = new LinkPace(SyncThreshold.LINK_QUEUE_BYTES.value());
     private boolean isRunning;
     private boolean isScheduled;
     /** Whether there is something to do once the link has sent what waits. */
@@ -113,11 +111,13 @@ final class SupplyPump {
     private void run() {
         if (backlog.isOverrun()) {
             // The next session reads each document once, and asks what is held instead of watching it leave.
-            session.fail(FaultCode.BUSY, "more than " + Backlog.COMMITS_MAX + " commits wait to be looked at");
+            session.fail(
+                    FaultCode.BUSY,
+                    "more than " + SyncThreshold.BACKLOG_COMMITS.value() + " commits wait to be looked at");
         } else if (!backlog.isEmpty()) {
             backlog.look();
             wake();
-        } else if (session.queuedBytes() <= QUEUED_BYTES_MAX) {
+        } else if (!SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
             try (Published snapshot = host.published()) {
                 advance(snapshot);
             }
@@ -232,7 +232,7 @@ final class SupplyPump {
 
     /** The dictionaries may start again only between two streams. */
     boolean isQuiet() {
-        return lanes.areEmpty() && now() - unit.lastCutAtMs() > FORGET_AFTER_MS;
+        return lanes.areEmpty() && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(now() - unit.lastCutAtMs());
     }
 
     void close() {

@@ -16,6 +16,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,11 +28,6 @@ import org.jspecify.annotations.Nullable;
  * said what it has; no CUT claims the query before. One query at a time; walks run off the loop. Loop only.
  */
 final class SupplyReconciliation {
-    private static final int MESSAGES_MAX = 64;
-    private static final int WANTED_MAX = 60_000;
-    /** Nobody needs to compare a complete query more often. */
-    private static final long COMPARISON_PAUSE_MS = 3_600_000;
-
     private final DirectionHost host;
     private final Conversation session;
     private final Partner partner;
@@ -136,8 +132,8 @@ final class SupplyReconciliation {
             return false;
         }
         long nowMs = host.env().clock().monotonicMs();
-        boolean isTooSoon = nowMs < wanted.comparableFromMs;
-        wanted.comparableFromMs = nowMs + COMPARISON_PAUSE_MS;
+        boolean isTooSoon = !SyncThreshold.ANTI_ENTROPY_PAUSE_MS.observe(nowMs >= wanted.comparableFromMs);
+        wanted.comparableFromMs = nowMs + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value();
         return isTooSoon;
     }
 
@@ -211,7 +207,7 @@ final class SupplyReconciliation {
 
     private void answer(Run now, Reconciliation reconciliation, List<Range> ranges) {
         now.messages++;
-        if (now.messages > MESSAGES_MAX) {
+        if (now.messages > 2 * SyncThreshold.RECONCILIATION_ROUNDS.value()) {
             throw new ProtocolException("RECON that does not end");
         }
         try {
@@ -224,8 +220,9 @@ final class SupplyReconciliation {
     private void want(Run now, Reconciling.Want want) {
         now.messages++;
         want.documents().forEach(document -> now.wanted.put(document.hash(), document.vector()));
-        if (now.wanted.size() > WANTED_MAX) {
-            throw new ProtocolException(FaultCode.LIMIT, "RECON wants more than " + WANTED_MAX + " documents");
+        long wantedMax = SyncThreshold.RECONCILIATION_WANTED.value() * 6 / 5;
+        if (now.wanted.size() > wantedMax) {
+            throw new ProtocolException(FaultCode.LIMIT, "RECON wants more than " + wantedMax + " documents");
         }
         if (!want.isLast()) {
             return;
@@ -273,12 +270,14 @@ final class SupplyReconciliation {
         host.env()
                 .timers()
                 .after(
-                        HeldInquiry.ANSWER_MS,
+                        SyncThreshold.REQUEST_TIMEOUT_MS.startTimer(),
                         () -> session.event(() -> {
                             if (run == now && now.messages == before && !now.isWalking) {
+                                SyncThreshold.REQUEST_TIMEOUT_MS.expired();
                                 session.fail(
                                         FaultCode.BUSY,
-                                        "RECON was not answered within " + HeldInquiry.ANSWER_MS + " ms");
+                                        "RECON was not answered within " + SyncThreshold.REQUEST_TIMEOUT_MS.value()
+                                                + " ms");
                             }
                         }));
     }

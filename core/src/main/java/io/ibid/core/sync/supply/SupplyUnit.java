@@ -4,6 +4,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,12 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The unit that a supplier is making, the CUT that closed the one before, and the partner's answer to it. Loop only. */
 final class SupplyUnit {
-    private static final long HEARTBEAT_MS = 1_000;
-    /** Commits that the partner has brought itself only spare its next session a walk over them. */
-    private static final long OWN_HEARTBEAT_MS = 30_000;
-
-    private static final int NEEDS_PER_DOCUMENT_MAX = 8;
-
     /** The head that the partner knows of: the last CUT, or where it resumed. */
     private long lastCut;
 
@@ -58,7 +53,11 @@ final class SupplyUnit {
 
     /** How long an empty unit up to this commit waits for company, 0 for no longer, negative for ever. */
     long emptyWaitMs(long at, boolean isForeign, long nowMs) {
-        return at == lastCut ? -1 : Math.max(0, lastCutAtMs + (isForeign ? HEARTBEAT_MS : OWN_HEARTBEAT_MS) - nowMs);
+        if (at == lastCut) {
+            return -1;
+        }
+        SyncThreshold delay = isForeign ? SyncThreshold.EMPTY_UNIT_MS : SyncThreshold.OWN_EMPTY_UNIT_MS;
+        return delay.isReachedBy(nowMs - lastCutAtMs) ? 0 : lastCutAtMs + delay.value() - nowMs;
     }
 
     void cut(Message.Cut cut, long nowMs) {
@@ -92,7 +91,7 @@ final class SupplyUnit {
         isRepeated = true;
         for (Message.Wanted wanted : need.documents()) {
             int times = needs.merge(wanted.key(), 1, Integer::sum);
-            if (times == NEEDS_PER_DOCUMENT_MAX) {
+            if (SyncThreshold.NEEDS_PER_DOCUMENT.isReachedBy(times)) {
                 throw new ProtocolException(
                         FaultCode.NEED,
                         "document " + wanted.key().id() + " in " + wanted.key().collection() + " was needed " + times

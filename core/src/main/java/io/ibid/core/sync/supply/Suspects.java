@@ -4,7 +4,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
-import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ final class Suspects {
 
     /** As many documents wait as one question can name; nothing more is looked at until it is answered. */
     boolean isFull() {
-        return size >= Holding.CANDIDATES_MAX;
+        return SyncThreshold.HELD_CANDIDATES.isReachedBy(size);
     }
 
     boolean isEmpty() {

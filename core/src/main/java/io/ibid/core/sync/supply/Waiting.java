@@ -7,6 +7,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,12 +21,6 @@ import org.jspecify.annotations.Nullable;
 public record Waiting(long documents, long bytes) {
     public static final Waiting NOTHING = new Waiting(0, 0);
 
-    /** How far the change index is counted for tables that people read. */
-    public static final int SHOWN_MAX = 10_000;
-    /** How far it is counted on the loop. */
-    private static final int LOOKED_AT_MAX = 1_000;
-
-    private static final int SAMPLES_MAX = 8;
     /** The partner's own documents are stepped over, but not for ever. */
     private static final int STEPS_PER_DOCUMENT = 10;
 
@@ -57,12 +52,14 @@ public record Waiting(long documents, long bytes) {
      *
      * @param partner what it has brought itself does not count; null: everything does
      */
-    public static Waiting beyond(Published state, Place place, @Nullable StoreId partner, int documentsMax) {
+    public static Waiting beyond(Published state, Place place, @Nullable StoreId partner, SyncThreshold limit) {
         SortedMap<String, Met> byCollection = new TreeMap<>();
         long documents = 0;
         try (ChangeScan scan = state.changes(place.collections(), place.commit(), place.document())) {
             ChangeEntry entry = scan.next();
-            for (int i = STEPS_PER_DOCUMENT * documentsMax; i > 0 && entry != null && documents < documentsMax; i--) {
+            for (long steps = STEPS_PER_DOCUMENT * limit.value();
+                    steps > 0 && entry != null && !limit.isReachedBy(documents);
+                    steps--) {
                 if (!entry.evicted() && (partner == null || !partner.equals(entry.origin()))) {
                     documents++;
                     meet(
@@ -79,7 +76,7 @@ public record Waiting(long documents, long bytes) {
 
     private static void meet(Published state, DocumentKey key, Met met) {
         met.documents++;
-        if (met.samples < SAMPLES_MAX) {
+        if (!SyncThreshold.ESTIMATE_SAMPLES.isReachedBy(met.samples)) {
             Record record = state.record(key);
             if (record != null) {
                 met.samples++;
@@ -93,8 +90,8 @@ public record Waiting(long documents, long bytes) {
      * decides by that whether it is worth while to compare.
      */
     static Waiting estimate(Published state, Place place, StoreId partner) {
-        Waiting counted = beyond(state, place, place.commit() == 0 ? null : partner, LOOKED_AT_MAX);
-        if (counted.documents < LOOKED_AT_MAX || place.commit() > 0) {
+        Waiting counted = beyond(state, place, place.commit() == 0 ? null : partner, SyncThreshold.ESTIMATE_DOCUMENTS);
+        if (counted.documents < SyncThreshold.ESTIMATE_DOCUMENTS.value() || place.commit() > 0) {
             return counted;
         }
         long documents = 0;

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.threshold.SyncThreshold;
+
 /** What stands before the messages of a frame: its channel, the version and the flags. Stateless. */
 final class FrameHeader {
     private FrameHeader() {}
@@ -10,10 +12,10 @@ final class FrameHeader {
      * @throws ProtocolException when it is no frame of a session
      */
     static boolean isFresh(byte[] frame) {
-        if (frame.length > Limits.FRAME_BYTES_MAX) {
+        if (SyncThreshold.FRAME_BYTES.isExceededBy(frame.length)) {
             throw new ProtocolException(
                     FaultCode.LIMIT,
-                    "a frame of " + frame.length + " bytes; " + Limits.FRAME_BYTES_MAX + " are allowed");
+                    "a frame of " + frame.length + " bytes; " + SyncThreshold.FRAME_BYTES.value() + " are allowed");
         }
         if (frame.length <= FrameWriter.HEADER_BYTES) {
             throw new ProtocolException("a frame without messages");

@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
@@ -126,7 +127,8 @@ public final class FrameReader {
             case CREDIT -> new Message.Credit(in.varint(Limits.LANES - 1), positive());
             case MODE -> new Message.Mode(flag());
             case PING -> new Message.Ping(flag(), in.fixed64());
-            case ERROR -> new Message.Fault(FaultCode.of(in.u8()), text(Limits.FAULT_TEXT_BYTES_MAX), positive());
+            case ERROR ->
+                new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), positive());
         };
     }
 
@@ -148,7 +150,7 @@ public final class FrameReader {
         long clock = in.fixed64();
         byte[] nonce = in.bytes(Message.Hello.NONCE_BYTES);
         long capabilities = in.varint();
-        int frameBytesMax = (int) Math.min(positive(), Limits.FRAME_BYTES_MAX);
+        int frameBytesMax = (int) Math.min(positive(), SyncThreshold.FRAME_BYTES.value());
         long ttl = positive();
         byte[] credential = in.bytes(in.varint(Limits.CREDENTIAL_BYTES_MAX));
         hlc = clock;
@@ -177,7 +179,7 @@ public final class FrameReader {
             String text = "";
             Value.Struct arguments = Value.Struct.EMPTY;
             if (id != Message.Query.EVERYTHING) {
-                text = text(Limits.QUERY_BYTES_MAX);
+                text = text(SyncThreshold.SUBSCRIPTION_TEXT_CHARS.intValue());
                 if (!(Cbor.read(in) instanceof Value.Struct struct)) {
                     throw new ProtocolException("SUBS with arguments that are no object");
                 }
@@ -342,9 +344,10 @@ public final class FrameReader {
 
     private int listSize(int bytesPerItemMin) {
         int size = in.count(bytesPerItemMin);
-        if (size > Limits.LIST_ITEMS_MAX) {
+        if (SyncThreshold.LIST_ITEMS.isExceededBy(size)) {
             throw new ProtocolException(
-                    FaultCode.LIMIT, "a list of " + size + " items; " + Limits.LIST_ITEMS_MAX + " are allowed");
+                    FaultCode.LIMIT,
+                    "a list of " + size + " items; " + SyncThreshold.LIST_ITEMS.value() + " are allowed");
         }
         return size;
     }

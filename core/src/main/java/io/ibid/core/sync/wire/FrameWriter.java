@@ -2,6 +2,7 @@ package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import java.nio.charset.StandardCharsets;
@@ -288,7 +289,7 @@ public final class FrameWriter {
     /** Cut between two characters. */
     private static byte[] shortened(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        int end = Math.min(bytes.length, Limits.FAULT_TEXT_BYTES_MAX);
+        int end = SyncThreshold.ERROR_TEXT_BYTES.cap(bytes.length);
         while (end < bytes.length && end > 0 && (bytes[end] & 0xc0) == 0x80) {
             end--;
         }

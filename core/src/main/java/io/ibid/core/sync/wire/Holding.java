@@ -1,6 +1,7 @@
 package io.ibid.core.sync.wire;
 
 import io.ibid.core.sync.reconcile.HashFilter;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
 /**
@@ -8,11 +9,7 @@ import java.util.List;
  * a receiver that has an older version which its query does select. Immutable.
  */
 public sealed interface Holding {
-
-    /** Hashes of one question. */
-    int CANDIDATES_MAX = 10_000;
-
-    /** Supplier: there are so many documents in question, 1 to {@link #CANDIDATES_MAX}. */
+    /** Supplier: there are so many documents in question, 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
     record Ask(int candidates) implements Holding {}
 
     /** Receiver: these are all it holds. Ends the question, and answers any other of the same catching up. */

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.wire;
 
 import io.ibid.core.sync.reconcile.HashFilter;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class HoldingCodec {
     static Holding read(ByteReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case ASK -> new Holding.Ask(atLeastOne(in.varint(Holding.CANDIDATES_MAX)));
+            case ASK -> new Holding.Ask(atLeastOne(in.varint(SyncThreshold.HELD_CANDIDATES.intValue())));
             case FILTER -> new Holding.Filter(HashFilter.read(in));
             case LIST_PLEASE -> new Holding.ListPlease();
             case LIST -> new Holding.Listing(hashes(in));
@@ -69,8 +70,8 @@ final class HoldingCodec {
         List<Integer> places = new ArrayList<>(size);
         int next = 0;
         for (int i = 0; i < size; i++) {
-            int place = next + in.varint(Holding.CANDIDATES_MAX - 1);
-            if (place >= Holding.CANDIDATES_MAX) {
+            int place = next + in.varint(SyncThreshold.HELD_CANDIDATES.intValue() - 1);
+            if (place >= SyncThreshold.HELD_CANDIDATES.intValue()) {
                 throw new ProtocolException("HELD with a hit at " + place);
             }
             places.add(place);
@@ -81,7 +82,7 @@ final class HoldingCodec {
 
     private static int size(ByteReader in, int bytesPerItem) {
         int size = in.count(bytesPerItem);
-        if (size > Holding.CANDIDATES_MAX) {
+        if (size > SyncThreshold.HELD_CANDIDATES.intValue()) {
             throw new ProtocolException(FaultCode.LIMIT, "HELD with a list of " + size + " items");
         }
         return size;

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.wire;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,7 +61,7 @@ final class LaneReader {
         }
         int length = bodyLength(stream, at);
         boolean isComplete = end - start - 1 >= length;
-        if (length > Limits.ENTRY_BYTES_MAX && (isComplete || !looksAtSizesLate)) {
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !looksAtSizesLate)) {
             throw tooLong(String.valueOf(length));
         }
         return isComplete ? start + 1 : 0;
@@ -82,7 +83,7 @@ final class LaneReader {
     private static ProtocolException tooLong(String length) {
         return new ProtocolException(
                 FaultCode.LIMIT,
-                "CHUNK with an entry of " + length + " bytes; " + Limits.ENTRY_BYTES_MAX + " are allowed");
+                "CHUNK with an entry of " + length + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
     }
 
     private void keep(byte[] stream, int at, int end) {

@@ -3,13 +3,12 @@ package io.ibid.core.sync.wire;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
 
 /** The writing end of one lane: entries go in whole, and come out as bytes cut wherever a frame is full. */
 public final class LaneWriter {
-    private static final int KEPT_BYTES_MAX = 64 << 10;
-
     private final EntryWriter entries;
     private ByteWriter entry = new ByteWriter();
     private byte[] stream = new byte[0];
@@ -24,7 +23,7 @@ public final class LaneWriter {
     public static boolean fits(DocumentKey key, Delta delta) {
         ByteWriter alone = new ByteWriter();
         new EntryWriter(new VocabularyWriter(0)).write(alone, key, delta);
-        return alone.size() <= Limits.ENTRY_BYTES_MAX;
+        return !SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size());
     }
 
     /**
@@ -51,11 +50,11 @@ public final class LaneWriter {
     }
 
     private int appendEntry(DocumentKey key) {
-        if (entry.size() > Limits.ENTRY_BYTES_MAX) {
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(entry.size())) {
             throw new ProtocolException(
                     FaultCode.LIMIT,
                     "the change of document " + key.id() + " in " + key.collection() + " takes " + entry.size()
-                            + " bytes; " + Limits.ENTRY_BYTES_MAX + " are allowed");
+                            + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
         }
         byte[] length = new ByteWriter(16).varint(entry.size()).toByteArray();
         push(length);
@@ -90,7 +89,7 @@ public final class LaneWriter {
         if (start == end) {
             start = 0;
             end = 0;
-            if (stream.length > KEPT_BYTES_MAX) {
+            if (SyncThreshold.LANE_BUFFER_BYTES.isExceededBy(stream.length)) {
                 stream = new byte[0];
             }
         }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 
 /** A document with a number in a dictionary, and the vectors it was last sent with: the next entry names only what changed. */
 final class Named {
@@ -14,7 +15,7 @@ final class Named {
     }
 
     void remember(VersionVector newVv, VersionVector newReap) {
-        boolean isSmall = newVv.size() <= Limits.REMEMBERED_ACTORS_MAX;
+        boolean isSmall = !SyncThreshold.DICTIONARY_VECTOR_ACTORS.isExceededBy(newVv.size());
         vv = isSmall ? newVv : VersionVector.EMPTY;
         reap = isSmall ? newReap : VersionVector.EMPTY;
     }

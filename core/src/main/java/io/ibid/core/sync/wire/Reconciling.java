@@ -10,12 +10,8 @@ import java.util.List;
  * receiver. In turns, the receiver first. Immutable.
  */
 public sealed interface Reconciling {
-
     /** Ranges and their items in one message. */
     int RANGES_MAX = 20_000;
-
-    /** Documents of one WANT. */
-    int WANTED_MAX = 10_000;
 
     /** Receiver: what it has comes to this; {@link Fingerprint#EMPTY}: send all there is. */
     record Open(Fingerprint fingerprint) implements Reconciling {}

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.RangeCodec;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class ReconcilingCodec {
     private static Reconciling want(ByteReader in, VocabularyReader words) {
         boolean isLast = in.varint(1) == 1;
         int size = in.count(WANTED_BYTES_MIN);
-        if (size > Reconciling.WANTED_MAX) {
+        if (SyncThreshold.LIST_ITEMS.isExceededBy(size)) {
             throw new ProtocolException(FaultCode.LIMIT, "RECON wants " + size + " documents at once");
         }
         List<Reconciling.Wanted> documents = new ArrayList<>();

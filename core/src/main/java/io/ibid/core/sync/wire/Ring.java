@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,7 +15,7 @@ final class Ring<T> {
     private static final Object[] NOTHING = new Object[0];
     private static final int SIZE_MIN = 4;
 
-    private final int size;
+    private final SyncThreshold size;
     /** Takes no memory while there is nothing in it, as in most of the time of most sessions. */
     private Map<T, Integer> numberByValue = Collections.emptyMap();
 
@@ -22,7 +23,7 @@ final class Ring<T> {
     private int used;
     private int next;
 
-    Ring(int size) {
+    Ring(SyncThreshold size) {
         this.size = size;
     }
 
@@ -33,8 +34,8 @@ final class Ring<T> {
 
     /** Takes the next number. At the writing end the value must have none yet. */
     int add(T value, boolean isWriting) {
-        if (next == values.length && values.length < size) {
-            values = Arrays.copyOf(values, Math.min(size, Math.max(SIZE_MIN, 2 * values.length)));
+        if (next == values.length && values.length < size.value()) {
+            values = Arrays.copyOf(values, Math.min(size.intValue(), Math.max(SIZE_MIN, 2 * values.length)));
         }
         if (isWriting) {
             @SuppressWarnings("unchecked")
@@ -50,7 +51,7 @@ final class Ring<T> {
         values[next] = value;
         int number = next + 1;
         used = Math.max(used, number);
-        next = number == size ? 0 : number;
+        next = size.isReachedBy(number) ? 0 : number;
         return number;
     }
 

@@ -6,16 +6,17 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 
 /** The reading end's copy of a {@link VocabularyWriter}. */
 final class VocabularyReader {
-    private final Ring<Actor> actors = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<String> collections = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<Path> paths = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<Named> documents = new Ring<>(Limits.DOCUMENTS_MAX);
+    private final Ring<Actor> actors = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<String> collections = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<Path> paths = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<Named> documents = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
     private long previousHlc;
     private long previousFloor;
 
@@ -83,7 +84,7 @@ final class VocabularyReader {
         }
         int start = in.position();
         String collection = in.text();
-        if (in.position() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
             collections.add(collection, false);
         }
         return collection;
@@ -96,7 +97,7 @@ final class VocabularyReader {
         }
         int start = in.position();
         Path path = CellCodec.readPath(in);
-        if (in.position() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
             paths.add(path, false);
         }
         return path;
@@ -110,7 +111,7 @@ final class VocabularyReader {
         String collection = collection(in);
         byte[] id = in.bytes(in.varint(DocumentId.BYTES_MAX));
         Named document = new Named(new DocumentKey(collection, DocumentId.ofBytes(id)));
-        if (id.length <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(id.length)) {
             documents.add(document, false);
         }
         return document;

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
 
@@ -13,11 +14,11 @@ import io.ibid.core.value.Path;
  * entry is written long before the end that completes it is sent, and other lanes' frames may come in between.
  */
 final class VocabularyWriter {
-    private final Ring<Actor> actors = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<String> collections = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<Path> paths = new Ring<>(Limits.DICTIONARY_ITEMS_MAX);
-    private final Ring<DocumentKey> documents = new Ring<>(Limits.DOCUMENTS_MAX);
-    private final Ring<Named> named = new Ring<>(Limits.DOCUMENTS_MAX);
+    private final Ring<Actor> actors = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<String> collections = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<Path> paths = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Ring<DocumentKey> documents = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
+    private final Ring<Named> named = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
     private long previousHlc;
     private long previousFloor;
 
@@ -75,7 +76,7 @@ final class VocabularyWriter {
         if (number == 0) {
             int start = out.size();
             out.text(collection);
-            if (out.size() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+            if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(out.size() - start)) {
                 collections.add(collection, true);
             }
         }
@@ -87,7 +88,7 @@ final class VocabularyWriter {
         if (number == 0) {
             int start = out.size();
             CellCodec.writePath(out, path);
-            if (out.size() - start <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+            if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(out.size() - start)) {
                 paths.add(path, true);
             }
         }
@@ -104,7 +105,7 @@ final class VocabularyWriter {
         byte[] id = key.id().bytes();
         out.blob(id);
         Named document = new Named(key);
-        if (id.length <= Limits.DICTIONARY_VALUE_BYTES_MAX) {
+        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(id.length)) {
             documents.add(key, true);
             named.add(document, false);
         }

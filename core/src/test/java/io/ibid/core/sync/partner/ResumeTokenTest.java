@@ -2,6 +2,7 @@ package io.ibid.core.sync.partner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -36,9 +37,9 @@ class ResumeTokenTest {
         ResumeToken token = token(queries(2)).restrictedTo(new TreeSet<>(), NOW);
         assertThat(token.complete()).isEmpty();
         assertThat(token.parked().get(query("c0")))
-                .isEqualTo(new ResumeToken.Mark(100, 7, 0, NOW + ResumeToken.PARKED_MS));
+                .isEqualTo(new ResumeToken.Mark(100, 7, 0, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
         assertThat(token.parked().get(query("c1")))
-                .isEqualTo(new ResumeToken.Mark(100, 7, 1, NOW + ResumeToken.PARKED_MS));
+                .isEqualTo(new ResumeToken.Mark(100, 7, 1, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
         assertThat(ResumeToken.decode(token.encode())).isEqualTo(token);
     }
 
@@ -57,9 +58,11 @@ class ResumeTokenTest {
     void it_is_forgotten_after_a_day() {
         ResumeToken token = token(queries(1)).restrictedTo(new TreeSet<>(), NOW);
         SortedSet<QueryKey> none = new TreeSet<>();
-        assertThat(token.restrictedTo(none, NOW + ResumeToken.PARKED_MS - 1).parked())
+        assertThat(token.restrictedTo(none, NOW + SyncThreshold.PARKED_QUERY_MS.value() - 1)
+                        .parked())
                 .hasSize(1);
-        assertThat(token.restrictedTo(none, NOW + ResumeToken.PARKED_MS).parked())
+        assertThat(token.restrictedTo(none, NOW + SyncThreshold.PARKED_QUERY_MS.value())
+                        .parked())
                 .isEmpty();
         assertThat(token.restrictedTo(none, NOW - 1).parked())
                 .as("a clock that was set back")
@@ -71,8 +74,10 @@ class ResumeTokenTest {
         ResumeToken token = token(queries(2)).restrictedTo(new TreeSet<>(), NOW);
         ResumeToken full = token.advanced(200, 8, 60, queries(300), new TreeMap<>(), NOW + 5)
                 .restrictedTo(new TreeSet<>(queries(44)), NOW + 6);
-        assertThat(full.parked()).hasSize(ResumeToken.PARKED_MAX);
+        assertThat(full.parked()).hasSize(SyncThreshold.PARKED_QUERIES.intValue());
         ResumeToken more = full.restrictedTo(new TreeSet<>(queries(43)), NOW + 7);
-        assertThat(more.parked()).hasSize(ResumeToken.PARKED_MAX).containsKey(query("c43"));
+        assertThat(more.parked())
+                .hasSize(SyncThreshold.PARKED_QUERIES.intValue())
+                .containsKey(query("c43"));
     }
 }

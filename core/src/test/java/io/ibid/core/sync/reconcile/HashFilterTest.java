@@ -3,6 +3,7 @@ package io.ibid.core.sync.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -25,7 +26,7 @@ class HashFilterTest {
     @Test
     void every_member_is_found_and_one_stranger_in_256() {
         SplittableRandom random = new SplittableRandom(1);
-        for (int size : new int[] {1, 2, 100, 5_000, HashFilter.SIZE_MAX}) {
+        for (int size : new int[] {1, 2, 100, 5_000, SyncThreshold.HELD_FILTER_ITEMS.intValue()}) {
             long[] members = hashes(random, size);
             HashFilter filter = HashFilter.of(members, size);
             assertThat(Arrays.stream(members).allMatch(filter::mayContain)).isTrue();
