@@ -33,12 +33,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
-    /** Each package of the core and the packages that it may import, besides itself, {@code error} and {@code threshold}. */
+    /** Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold} and {@code memory}. */
     private static final TreeMap<String, List<String>> IMPORTS = new TreeMap<>();
 
     static {
         IMPORTS.put("error", List.of());
         IMPORTS.put("threshold", List.of());
+        IMPORTS.put("memory", List.of());
         IMPORTS.put("value", List.of());
         IMPORTS.put("storage", List.of());
         IMPORTS.put("env", List.of("storage"));
@@ -115,6 +116,7 @@ class ArchitectureTest {
         allowed.add(name);
         allowed.add("error");
         allowed.add("threshold");
+        allowed.add("memory");
         String[] patterns = allowed.stream().map(target -> ROOT + target + "..").toArray(String[]::new);
         classes()
                 .that()

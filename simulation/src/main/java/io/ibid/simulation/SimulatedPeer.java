@@ -10,6 +10,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.settings.SyncScopes;
@@ -38,8 +39,8 @@ final class SimulatedPeer {
     static final String ADDRESS = "peer-";
     private static final long WALL_START_MS = 1_750_000_000_000L;
 
-    /** Less than most peers have, so that pages come and go. */
-    private static final long CACHE_BYTES = 32 << 10;
+    /** So small that caches evict, and that staging and transactions spill. */
+    private static final long HEAP_BYTES = 1 << 20;
 
     private final VirtualTime time;
     private final SimulatedNetwork network;
@@ -192,6 +193,7 @@ final class SimulatedPeer {
         private final Database database;
 
         private Process() {
+            MemoryAccounts memory = MemoryAccounts.ofHeap(HEAP_BYTES);
             Env env = new Env(
                     this,
                     this,
@@ -201,8 +203,9 @@ final class SimulatedPeer {
                     network.links(address, this),
                     new SimulatedSignatures(PeerKey.of(key)),
                     blobs,
-                    Store.cached(disk, CACHE_BYTES),
-                    scratch);
+                    Store.cached(disk, memory),
+                    scratch,
+                    memory);
             SyncConfig standard = SyncConfig.of(databaseId, PeerKey.of(key), isServer);
             SyncConfig config = new SyncConfig(
                     databaseId,

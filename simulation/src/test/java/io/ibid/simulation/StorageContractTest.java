@@ -1,5 +1,7 @@
 package io.ibid.simulation;
 
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.cache.CachedStorage;
@@ -60,7 +62,8 @@ final class StorageContractTest {
             for (int i = 0; i < tables.length; i++) {
                 tables[i] = (byte) i;
             }
-            return new CachedStorage(memory.open(), BYTES, tables);
+            return new CachedStorage(
+                    memory.open(), MemoryAccounts.ofHeap(32L * BYTES).of(MemoryUse.PAGE_CACHE), tables);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.env;
 
+import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.storage.Storage;
 
 /**
@@ -10,6 +11,7 @@ import io.ibid.core.storage.Storage;
  * @param signatures by the key that names this device
  * @param durable the store of record
  * @param scratch disposable storage for staging and spills; may be empty at every start
+ * @param memory what this database may keep in the heap
  */
 public record Env(
         Clock clock,
@@ -21,4 +23,5 @@ public record Env(
         Signatures signatures,
         Blobs blobs,
         Storage durable,
-        Storage scratch) {}
+        Storage scratch,
+        MemoryAccounts memory) {}

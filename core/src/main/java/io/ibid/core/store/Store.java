@@ -6,6 +6,8 @@ import io.ibid.core.env.Randomness;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.cache.CachedStorage;
@@ -100,10 +102,10 @@ public final class Store implements AutoCloseable {
      * A storage in front of another, for {@link #open}, that keeps documents and index entries in memory once they were read: for storages
      * whose reads are slow.
      *
-     * @param bytesMax about how much memory it takes
+     * @param memory the accounts of the database
      */
-    public static Storage cached(Storage storage, long bytesMax) {
-        return new CachedStorage(storage, bytesMax, Keys.DOCUMENTS, Keys.INDEX_ENTRIES);
+    public static Storage cached(Storage storage, MemoryAccounts memory) {
+        return new CachedStorage(storage, memory.of(MemoryUse.PAGE_CACHE), Keys.DOCUMENTS, Keys.INDEX_ENTRIES);
     }
 
     public StoreId storeId() {

@@ -27,7 +27,10 @@ public enum QueryThreshold implements Threshold {
     RECENT_RECORD_BYTES(Range.tunable(16 << 10, 16, 256)),
 
     /** A batch with more operations empties the recent records instead of updating them. */
-    RECENT_BATCH_OPERATIONS(Range.tunable(128, 2, 12));
+    RECENT_BATCH_OPERATIONS(Range.tunable(128, 2, 12)),
+
+    /** The page cache of a database evicts beyond this size, however large the heap is. */
+    PAGE_CACHE_BYTES(Range.tunable(128 << 20, 2_000, 200_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

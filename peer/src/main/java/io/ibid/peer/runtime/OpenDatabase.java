@@ -120,7 +120,8 @@ public final class OpenDatabase implements AutoCloseable {
                     directory.deviceKey(),
                     directory.blobs(),
                     directory.durable(),
-                    directory.scratch());
+                    directory.scratch(),
+                    directory.memory());
             this.database = new Database(env, options.config(directory.identity()));
         } catch (Throwable e) {
             stopThreads();

@@ -1,5 +1,6 @@
 package io.ibid.core.storage.cache;
 
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -14,12 +15,12 @@ public final class CachedStorage implements Storage {
 
     /**
      * @param storage closed with this one
-     * @param bytesMax about how much memory the cache takes; what old snapshots still show comes on top
+     * @param memory what the cache draws on; what old snapshots still show comes on top
      * @param tables the first bytes of the keys that are worth it
      */
-    public CachedStorage(Storage storage, long bytesMax, byte... tables) {
+    public CachedStorage(Storage storage, MemoryAccount memory, byte... tables) {
         this.storage = storage;
-        this.cache = new PageCache(bytesMax, new Tables(tables));
+        this.cache = new PageCache(memory, new Tables(tables));
     }
 
     @Override

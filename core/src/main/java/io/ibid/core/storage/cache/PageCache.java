@@ -1,5 +1,6 @@
 package io.ibid.core.storage.cache;
 
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Objects;
@@ -32,7 +33,7 @@ final class PageCache {
     /** What is known of one version. */
     record State(long version, Pages pages) {}
 
-    private final long bytesMax;
+    private final MemoryAccount memory;
     private final Tables tables;
     private final byte[][] writtenKeys = new byte[QueryThreshold.PAGE_CACHE_WRITTEN_KEYS.intValue()][];
     private final long[] writtenVersions = new long[writtenKeys.length];
@@ -46,8 +47,8 @@ final class PageCache {
     /** Likewise. Where the search for a page that may go begins. */
     private int hand;
 
-    PageCache(long bytesMax, Tables tables) {
-        this.bytesMax = bytesMax;
+    PageCache(MemoryAccount memory, Tables tables) {
+        this.memory = memory;
         this.tables = tables;
     }
 
@@ -75,6 +76,7 @@ final class PageCache {
 
     void end(Pages after) {
         state.set(new State(newest, after));
+        memory.set(after.bytes());
     }
 
     /** Whether a page that a walk reads anyway should be kept. */
@@ -90,6 +92,7 @@ final class PageCache {
     /** A cache that has just made room for a page is full. */
     private boolean hasRoom() {
         Pages pages = state().pages();
+        long bytesMax = bytesMax();
         long pagesMax = QueryThreshold.PAGE_CACHE_PAGES.value();
         return pages.bytes() < bytesMax - bytesMax / FULL_SHARE && pages.size() < pagesMax - pagesMax / FULL_SHARE;
     }
@@ -97,16 +100,23 @@ final class PageCache {
     /** Keeps what was read in this version, if it is still true. */
     void add(long version, Page page) {
         State current = state();
-        if (current.version() == UNSETTLED || page.bytes() > bytesMax / 4 || isWrittenSince(version, page)) {
+        if (current.version() == UNSETTLED || page.bytes() > bytesMax() / 4 || isWrittenSince(version, page)) {
             return;
         }
-        state.compareAndSet(
-                current, new State(current.version(), within(current.pages().with(page))));
+        Pages pages = within(current.pages().with(page));
+        if (state.compareAndSet(current, new State(current.version(), pages))) {
+            memory.set(pages.bytes());
+        }
+    }
+
+    private long bytesMax() {
+        return QueryThreshold.PAGE_CACHE_BYTES.cap(memory.allowanceBytes());
     }
 
     /** As many of the pages as there is room for. */
     private Pages within(Pages pages) {
         Pages kept = pages;
+        long bytesMax = bytesMax();
         while (kept.bytes() > bytesMax || QueryThreshold.PAGE_CACHE_PAGES.isExceededBy(kept.size())) {
             kept = kept.without(hand++, LOOKS_FOR_VICTIM);
         }

@@ -2,6 +2,9 @@ package io.ibid.core.storage.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
@@ -44,8 +47,13 @@ public final class CacheHistory {
 
     private CacheHistory(long seed) {
         random = new Random(seed);
-        storage = new CachedStorage(new MemoryStorage(), SIZES[random.nextInt(SIZES.length)], TABLE);
+        storage = new CachedStorage(new MemoryStorage(), allowing(SIZES[random.nextInt(SIZES.length)]), TABLE);
         keys = 1 << (3 + random.nextInt(8));
+    }
+
+    /** The account of a cache that may grow to this size. */
+    static MemoryAccount allowing(long bytes) {
+        return MemoryAccounts.ofHeap(32 * bytes).of(MemoryUse.PAGE_CACHE);
     }
 
     public static void run(long seed, int steps) {

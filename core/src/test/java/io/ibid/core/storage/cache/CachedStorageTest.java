@@ -1,5 +1,6 @@
 package io.ibid.core.storage.cache;
 
+import static io.ibid.core.storage.cache.CacheHistory.allowing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,7 +31,7 @@ final class CachedStorageTest {
 
     @Test
     void a_write_beside_a_large_value_is_seen() {
-        Storage storage = new CachedStorage(new MemoryStorage(), 100_000_000, TABLE);
+        Storage storage = new CachedStorage(new MemoryStorage(), allowing(100_000_000), TABLE);
         Batch first = new Batch();
         first.put(key(0), new byte[] {0});
         first.put(key(9), new byte[140_000]);
@@ -52,7 +53,7 @@ final class CachedStorageTest {
     @Test
     void what_was_read_once_is_not_read_again() {
         AtomicInteger reads = new AtomicInteger();
-        Storage storage = new CachedStorage(new CountingStorage(reads), 1_000_000, TABLE);
+        Storage storage = new CachedStorage(new CountingStorage(reads), allowing(1_000_000), TABLE);
         write(storage, 1000);
         try (Snapshot snapshot = storage.snapshot()) {
             assertThat(count(snapshot)).isEqualTo(1000);
@@ -73,7 +74,7 @@ final class CachedStorageTest {
     @Test
     void lookups_read_pages_too() {
         AtomicInteger reads = new AtomicInteger();
-        Storage storage = new CachedStorage(new CountingStorage(reads), 1_000_000, TABLE);
+        Storage storage = new CachedStorage(new CountingStorage(reads), allowing(1_000_000), TABLE);
         write(storage, 1000);
         try (Snapshot snapshot = storage.snapshot()) {
             Random random = new Random(1);
@@ -86,7 +87,7 @@ final class CachedStorageTest {
 
     @Test
     void the_cache_stays_within_its_bounds() {
-        PageCache cache = new PageCache(50_000, new Tables(new byte[] {TABLE}));
+        PageCache cache = new PageCache(allowing(50_000), new Tables(new byte[] {TABLE}));
         MemoryStorage storage = new MemoryStorage();
         write(storage, 10_000);
         try (CachedSnapshot snapshot = new CachedSnapshot(storage.snapshot(), 0, cache)) {
@@ -99,7 +100,7 @@ final class CachedStorageTest {
 
     @Test
     void what_grows_in_the_cache_stays_within_its_bounds_too() {
-        PageCache cache = new PageCache(50_000, new Tables(new byte[] {TABLE}));
+        PageCache cache = new PageCache(allowing(50_000), new Tables(new byte[] {TABLE}));
         MemoryStorage storage = new MemoryStorage();
         write(storage, 300);
         try (CachedSnapshot snapshot = new CachedSnapshot(storage.snapshot(), 0, cache)) {
@@ -115,7 +116,7 @@ final class CachedStorageTest {
 
     @Test
     void a_page_that_is_flooded_by_one_batch_is_given_up() {
-        Storage storage = new CachedStorage(new MemoryStorage(), 100_000_000, TABLE);
+        Storage storage = new CachedStorage(new MemoryStorage(), allowing(100_000_000), TABLE);
         write(storage, 10);
         try (Snapshot snapshot = storage.snapshot()) {
             assertThat(count(snapshot)).isEqualTo(10); // one page knows the whole table now
@@ -132,7 +133,7 @@ final class CachedStorageTest {
 
     @Test
     void looking_for_what_does_not_exist_fills_no_memory() {
-        PageCache cache = new PageCache(1_000_000, new Tables(new byte[] {TABLE}));
+        PageCache cache = new PageCache(allowing(1_000_000), new Tables(new byte[] {TABLE}));
         MemoryStorage storage = new MemoryStorage();
         write(storage, 100);
         try (CachedSnapshot snapshot = new CachedSnapshot(storage.snapshot(), 0, cache)) {
@@ -149,7 +150,7 @@ final class CachedStorageTest {
     @Test
     void what_lies_before_damage_is_read_and_whoever_goes_on_meets_it() {
         byte[] damaged = key(30);
-        Storage storage = new CachedStorage(new DamagedStorage(damaged), 1_000_000, TABLE);
+        Storage storage = new CachedStorage(new DamagedStorage(damaged), allowing(1_000_000), TABLE);
         write(storage, 100);
         try (Snapshot snapshot = storage.snapshot();
                 Cursor cursor = snapshot.scan(new byte[] {TABLE}, new byte[] {TABLE + 1}, false)) {
@@ -168,7 +169,7 @@ final class CachedStorageTest {
     /** Each batch writes one number under all keys, so a reader that sees two of them has seen half a batch or an old page. */
     @Test
     void readers_beside_a_writer_see_one_state_each() throws InterruptedException {
-        Storage storage = new CachedStorage(new MemoryStorage(), 100_000, TABLE);
+        Storage storage = new CachedStorage(new MemoryStorage(), allowing(100_000), TABLE);
         write(storage, 300);
         AtomicBoolean writes = new AtomicBoolean(true);
         List<Throwable> failures = new ArrayList<>();

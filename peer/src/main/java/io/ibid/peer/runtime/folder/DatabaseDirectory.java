@@ -3,6 +3,8 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
@@ -20,10 +22,9 @@ import java.util.Deque;
  * memory has a temporary one for blobs and key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
-    /** What a database keeps of its documents in memory: this part of the heap, and 128 MiB at most. */
-    private static final int HEAP_PER_CACHE = 32;
-
-    private static final long CACHE_BYTES_MAX = 128 << 20;
+    /** All databases of the process share its heap. */
+    private static final MemoryBudget BUDGET =
+            new MemoryBudget(Runtime.getRuntime().maxMemory());
 
     private final Deque<Runnable> releases = new ArrayDeque<>();
     private final Path path;
@@ -32,6 +33,7 @@ public final class DatabaseDirectory implements AutoCloseable {
     private final Storage durable;
     private final Storage scratch;
     private final Blobs blobs;
+    private final MemoryAccounts memory;
 
     public DatabaseDirectory(DatabaseOptions options) {
         boolean inMemory = options.directory() == null;
@@ -39,6 +41,8 @@ public final class DatabaseDirectory implements AutoCloseable {
                 ? FileTree.temporary()
                 : options.directory().toAbsolutePath().normalize();
         requireUsable(path);
+        this.memory = BUDGET.openAccounts();
+        releases.push(memory::close);
         try {
             if (inMemory) {
                 releases.push(() -> FileTree.delete(path));
@@ -68,7 +72,7 @@ public final class DatabaseDirectory implements AutoCloseable {
                     ErrorCode.STORE_CORRUPT,
                     "the store " + store + " is gone, or its file CURRENT; put a backup in its place");
         }
-        return cached(new RocksStorage(store, options.profile()));
+        return Store.cached(new RocksStorage(store, options.profile()), memory);
     }
 
     /** RocksDB gets paths in the JVM's own form of UTF-8, which differs in these characters, and does not find them. */
@@ -79,11 +83,6 @@ public final class DatabaseDirectory implements AutoCloseable {
                     "a database cannot lie in " + path
                             + ": no emoji or other character beyond U+FFFF in its path, please");
         }
-    }
-
-    private static Storage cached(Storage storage) {
-        long bytes = Math.min(CACHE_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PER_CACHE);
-        return Store.cached(storage, bytes);
     }
 
     public Path path() {
@@ -104,6 +103,10 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     public Storage scratch() {
         return scratch;
+    }
+
+    public MemoryAccounts memory() {
+        return memory;
     }
 
     public Blobs blobs() {

@@ -1,0 +1,79 @@
+package io.ibid.core.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The bytes that one database keeps for one {@link MemoryUse}. Once the database is closed, nothing is counted. Any thread. */
+public final class MemoryAccount {
+    private static final long CLOSED = Long.MIN_VALUE;
+
+    private final MemoryBudget budget;
+    private final MemoryUse use;
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    MemoryAccount(MemoryBudget budget, MemoryUse use) {
+        this.budget = budget;
+        this.use = use;
+    }
+
+    /** Reserves bytes if the budget has them. The caller releases them when it no longer keeps them. */
+    public boolean tryReserve(long bytes) {
+        reserve(bytes);
+        if (bytes > 0 && budget.freeBytes(use) < 0) {
+            release(bytes);
+            return false;
+        }
+        return true;
+    }
+
+    /** Reserves bytes even beyond the budget: for what must be kept in any case, or is bounded by a setting. Other work then gets less. */
+    public void reserve(long bytes) {
+        long before;
+        do {
+            before = usedBytes.get();
+            if (before == CLOSED) {
+                return;
+            }
+        } while (!usedBytes.compareAndSet(before, before + bytes));
+        budget.add(use, bytes);
+    }
+
+    public void release(long bytes) {
+        reserve(-bytes);
+    }
+
+    /** Reports the whole size of a cache that is the only user of this account. */
+    public void set(long bytes) {
+        long before;
+        do {
+            before = usedBytes.get();
+            if (before == CLOSED || before == bytes) {
+                return;
+            }
+        } while (!usedBytes.compareAndSet(before, bytes));
+        budget.add(use, bytes - before);
+    }
+
+    /**
+     * How large a cache may be now: it may grow into what is free, up to half of the share. It may always have an equal part of the
+     * share, so a database that opens late is not starved; the caches of the others shrink when they are next changed.
+     */
+    public long allowanceBytes() {
+        long share = shareBytes();
+        long equalPart = share / Math.max(1, budget.databases());
+        return Math.min(share / 2, Math.max(equalPart, usedBytes() + budget.freeBytes(use)));
+    }
+
+    /** The most that all databases together may keep for this use. Constant, so it suits the sizing of batches. */
+    public long shareBytes() {
+        return budget.shareBytes(use);
+    }
+
+    public long usedBytes() {
+        long bytes = usedBytes.get();
+        return bytes == CLOSED ? 0 : bytes;
+    }
+
+    void close() {
+        budget.add(use, -usedBytes.getAndSet(CLOSED));
+    }
+}

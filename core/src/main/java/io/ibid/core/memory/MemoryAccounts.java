@@ -1,0 +1,38 @@
+package io.ibid.core.memory;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** What one database draws from the {@link MemoryBudget} of its process. Any thread. */
+public final class MemoryAccounts implements AutoCloseable {
+    private final MemoryBudget budget;
+    private final Map<MemoryUse, MemoryAccount> accounts = new EnumMap<>(MemoryUse.class);
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    MemoryAccounts(MemoryBudget budget) {
+        this.budget = budget;
+        for (MemoryUse use : MemoryUse.values()) {
+            accounts.put(use, new MemoryAccount(budget, use));
+        }
+    }
+
+    /** For a database that has a heap of this size to itself. */
+    public static MemoryAccounts ofHeap(long heapBytes) {
+        return new MemoryBudget(heapBytes).openAccounts();
+    }
+
+    public MemoryAccount of(MemoryUse use) {
+        return Objects.requireNonNull(accounts.get(use));
+    }
+
+    /** Returns everything to the budget, including what interrupted work has not released. Idempotent. */
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            accounts.values().forEach(MemoryAccount::close);
+            budget.accountsClosed();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.ibid.core.memory;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * The memory that all databases of a process may keep: a share of the heap for each use, and five eighths of it for all uses together.
+ * The rest is left to the application, to short-lived copies and to the garbage collector. Any thread.
+ */
+public final class MemoryBudget {
+    private final long heapBytes;
+    private final AtomicLongArray usedBytes = new AtomicLongArray(MemoryUse.values().length);
+    private final AtomicLong totalBytes = new AtomicLong();
+    private final AtomicInteger databases = new AtomicInteger();
+
+    /** @param heapBytes the largest size of the heap; tests pass a tiny one */
+    public MemoryBudget(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    /** The accounts of one more database. The caller closes them with the database. */
+    public MemoryAccounts openAccounts() {
+        databases.incrementAndGet();
+        return new MemoryAccounts(this);
+    }
+
+    /** What all databases keep now. */
+    public long usedBytes() {
+        return totalBytes.get();
+    }
+
+    void accountsClosed() {
+        databases.decrementAndGet();
+    }
+
+    int databases() {
+        return databases.get();
+    }
+
+    long shareBytes(MemoryUse use) {
+        return use.shareOf(heapBytes);
+    }
+
+    /** What is left for a use; negative when its share or the whole budget is overdrawn. */
+    @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored
+    long freeBytes(MemoryUse use) {
+        return Math.min(shareBytes(use) - usedBytes.get(use.ordinal()), heapBytes / 8 * 5 - totalBytes.get());
+    }
+
+    @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored
+    void add(MemoryUse use, long bytes) {
+        usedBytes.addAndGet(use.ordinal(), bytes);
+        totalBytes.addAndGet(bytes);
+    }
+}

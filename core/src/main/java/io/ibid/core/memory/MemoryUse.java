@@ -1,0 +1,40 @@
+package io.ibid.core.memory;
+
+/** What memory is kept for, and how much of the heap all databases of a process may keep for it. */
+public enum MemoryUse {
+    /** Documents and index entries that were read. Evicts. */
+    PAGE_CACHE(1, 16),
+
+    /** Prepared statements. Evicts. */
+    STATEMENT_CACHE(1, 32),
+
+    /** Completed requests. Evicts. */
+    REQUEST_HISTORY(1, 64),
+
+    /** Sorts, groups, joins and DISTINCT of running statements. Refuses. */
+    STATEMENTS(1, 4),
+
+    /** Results that are being collected for a caller who wants all rows at once. Refuses. */
+    RESULTS(3, 8),
+
+    /** Results that observers keep up to date. An observer without memory runs its query after each change instead. */
+    OBSERVERS(1, 8),
+
+    /** Changes from remote peers that are not committed yet. Spills. */
+    SYNC_STAGING(1, 16),
+
+    /** Uncommitted writes, their undo copies, and the batches of commits and of recovery. Spills. */
+    WRITES(1, 8);
+
+    private final int numerator;
+    private final int denominator;
+
+    MemoryUse(int numerator, int denominator) {
+        this.numerator = numerator;
+        this.denominator = denominator;
+    }
+
+    long shareOf(long heapBytes) {
+        return heapBytes / denominator * numerator;
+    }
+}
