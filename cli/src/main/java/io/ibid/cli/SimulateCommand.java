@@ -11,6 +11,7 @@ import io.ibid.simulation.Worlds;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  ./ibid simulate --seeds 1..100",
             "  ./ibid simulate --seed 42 --peers 5 --trace",
-            "  ./ibid simulate --seeds 1..1000 --storm",
+            "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
             "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it leaves a rule out",
             "  ./ibid simulate --long                             5000 worlds, and a large one: 10 to 15 minutes on 2 cores"
         })
@@ -81,6 +82,14 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Option(names = "--storm", description = "Small worlds in which faults strike just while a message is under way.")
     private boolean isStormy;
+
+    @Option(
+            names = "--thresholds",
+            paramLabel = "tiny|production|mixed",
+            description =
+                    "With tiny, each seed shrinks the sizes, counts and times at which the engine takes another path, and some"
+                            + " worlds restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
+    private Climate.@Nullable Thresholds thresholds;
 
     @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
     private boolean traced;
@@ -139,7 +148,7 @@ final class SimulateCommand implements Callable<Integer> {
     private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
         PrintWriter out = spec.commandLine().getOut();
         TreeSet<String> messages = new TreeSet<>();
-        Worlds.run(range[0], range[1], new Climate(peersOfEach, ablation, isStormy), HISTORIES, report -> {
+        Worlds.run(range[0], range[1], climate(peersOfEach, ablation), HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
                 out.println(report);
@@ -170,6 +179,11 @@ final class SimulateCommand implements Callable<Integer> {
         if (mustHearAll) {
             requireAll(messages);
         }
+    }
+
+    private Climate climate(int peersOfEach, Ablation ablation) {
+        Climate.Thresholds standard = broken == null ? Climate.Thresholds.MIXED : Climate.Thresholds.PRODUCTION;
+        return new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
     }
 
     /** What nobody ever said was not tried: the worlds prove less than they seem to. */
@@ -210,7 +224,7 @@ final class SimulateCommand implements Callable<Integer> {
             throw CommandFailure.usage("--trace and --shrink go with --seed");
         }
         PrintWriter out = spec.commandLine().getOut();
-        Climate climate = new Climate(peers, ablation, isStormy);
+        Climate climate = climate(peers, ablation);
         World.Report report =
                 shrunk ? Shrinking.shrink(only, climate, out::println) : World.run(only, climate, out::println);
         if (report == null) {
@@ -230,7 +244,10 @@ final class SimulateCommand implements Callable<Integer> {
                 + "; repeat it with ./ibid simulate --seed " + found
                 + (peersOfWorld == 0 ? "" : " --peers " + peersOfWorld)
                 + (broken == null ? "" : " --break " + broken)
-                + (isStormy ? " --storm" : "") + option);
+                + (thresholds == null
+                        ? ""
+                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
+                + option);
     }
 
     private static String shortened(String promise) {

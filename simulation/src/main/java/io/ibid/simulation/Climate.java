@@ -1,6 +1,8 @@
 package io.ibid.simulation;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Tuning;
+import java.util.SplittableRandom;
 
 /**
  * What is chosen for a world; its seed says all the rest. Immutable.
@@ -8,15 +10,41 @@ import io.ibid.core.error.Ablation;
  * @param peers how many; 0: as many as the seed says
  * @param ablation rules to leave out
  * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
+ * @param thresholds which worlds get tiny thresholds
  */
-public record Climate(int peers, Ablation ablation, boolean isStormy) {
+public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
+    /** The values that thresholds have. Worlds with tiny ones also restore folders from backups. */
+    public enum Thresholds {
+        /** The values of production in every world. */
+        PRODUCTION,
+        /** Tiny values, drawn from the seed, in every world. */
+        TINY,
+        /** Tiny values for odd seeds. */
+        MIXED
+    }
+
+    /** With the thresholds of production. */
+    public Climate(int peers, Ablation ablation, boolean isStormy) {
+        this(peers, ablation, isStormy, Thresholds.PRODUCTION);
+    }
+
     /** Every rule is in place, and things go wrong at any time. */
     public static final Climate USUAL = new Climate(0, Ablation.NONE, false);
 
     /** Every rule is in place, and things go wrong at the worst time. */
     public static final Climate STORMY = new Climate(0, Ablation.NONE, true);
 
+    /** The same with tiny thresholds in every world. */
+    public Climate tiny() {
+        return new Climate(peers, ablation, isStormy, Thresholds.TINY);
+    }
+
     WorldPlan plan(long seed) {
-        return isStormy ? Storm.plan(seed, peers, ablation) : WorldPlan.of(seed, peers, ablation);
+        WorldPlan plan = isStormy ? Storm.plan(seed, peers, ablation) : WorldPlan.of(seed, peers, ablation);
+        boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
+        return isTiny
+                ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))
+                        .with(Tuning.tiny(seed))
+                : plan;
     }
 }

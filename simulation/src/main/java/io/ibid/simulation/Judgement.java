@@ -58,6 +58,10 @@ final class Judgement {
         }
     }
 
+    void forgetStoresOf(int peer) {
+        peerByStore.values().removeIf(owner -> owner == peer);
+    }
+
     /** The peer has opened its store. */
     void started(int peer, Published state) {
         peerByStore.put(state.storeId(), peer);

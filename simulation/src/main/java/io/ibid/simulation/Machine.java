@@ -79,6 +79,21 @@ record Machine(
                 showsDownloads);
     }
 
+    /** The same, but half of the time a few documents fill a batch: transactions spill, and commits are written in parts. */
+    Machine withSmallBatches(SplittableRandom random) {
+        return new Machine(
+                latencyUsMax,
+                workUsMax,
+                syncUsMax,
+                bytesPerSecond,
+                clockSkewMsMax,
+                chunkBytes,
+                creditBytes,
+                stagedBytesInMemoryMax,
+                random.nextBoolean() ? random.nextLong(1_000, 20_000) : unitBytesMax,
+                showsDownloads);
+    }
+
     /** The same, farther from each other. */
     Machine distant() {
         return new Machine(

@@ -44,6 +44,9 @@ final class Oracle {
 
     private final TreeMap<String, Integer> transactionByTick = new TreeMap<>();
 
+    /** Transactions that their author lost with a restore. Other peers may still have them. */
+    private final BitSet rolledBack = new BitSet();
+
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     Oracle(Claims claims, int watchedOneIn) {
         this.claims = claims;
@@ -231,7 +234,9 @@ final class Oracle {
         shown.evicted.clear();
         List<Written> fresh = seeAll(shown, state);
         for (Written transaction : List.copyOf(written)) {
-            if (transaction.origin() == peer && !shown.seen.get(transaction.id())) {
+            if (transaction.origin() == peer
+                    && !shown.seen.get(transaction.id())
+                    && !rolledBack.get(transaction.id())) {
                 lose(transaction);
             }
         }
@@ -240,8 +245,22 @@ final class Oracle {
 
     /** The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may know more of it. */
     void restored(int peer, Published state) {
+        Shown before = shown(peer);
         shownByPeer.remove(peer);
         seeAll(shown(peer), state);
+        // A document that went back is out of order from now on, like an evicted one.
+        for (DocumentKey key : before.history.keySet()) {
+            if (!before.at(key, Long.MAX_VALUE).equals(vv(state, key))) {
+                claims.evicted(key);
+            }
+        }
+        for (Written transaction : written) {
+            if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
+                rolledBack.set(transaction.id());
+                transactionByTick.remove(peer + " " + transaction.time());
+                transaction.dots().keySet().forEach(claims::evicted);
+            }
+        }
     }
 
     private List<Written> seeAll(Shown shown, Published state) {

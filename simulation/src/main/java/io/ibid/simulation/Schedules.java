@@ -183,7 +183,8 @@ final class Schedules {
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
                 schedule,
-                false);
+                false,
+                null);
     }
 
     /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class World {
     private static final int CROWD_WATCHED_ONE_IN = 20;
+    private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
 
     private final WorldPlan plan;
     private final VirtualTime time = new VirtualTime();
@@ -134,13 +135,16 @@ public final class World {
 
     /** Runs a world of somebody's own plan. */
     static Report run(WorldPlan plan) {
-        return new World(plan, line -> {}).run();
+        return WorldTuning.run(plan.tuning(), () -> new World(plan, line -> {}).run());
     }
 
     /** Likewise, for people to look at. */
     static Report run(WorldPlan plan, Consumer<String> trace) {
         Trace.LEGEND.forEach(trace);
-        return new World(plan, trace).run();
+        if (plan.tuning() != null) {
+            trace.accept("# thresholds: " + plan.tuning());
+        }
+        return WorldTuning.run(plan.tuning(), () -> new World(plan, trace).run());
     }
 
     /** In storms and where downloads are shown as they come, some peers come later and have much to download. */
@@ -203,6 +207,10 @@ public final class World {
         repeat(traffic.indexingsPerSecond(), this::changeIndex);
         repeat(traffic.wishesPerSecond(), turnover::changeWish);
         repeat(traffic.scopesPerSecond(), turnover::changeScope);
+        if (plan.restoresFolders()) {
+            Restores restores = new Restores(this, random.split());
+            repeat(RESTORES_PER_PEER_AND_SECOND * plan.peers(), () -> restores.backUpOrRestore(any()));
+        }
         time.runUntil(traffic.busyMs() * 1_000);
     }
 
@@ -275,6 +283,11 @@ public final class World {
             }
         }
         IndexLife.check(peer);
+    }
+
+    /** The peer's folder was put back to a backup: resume tokens for its former store no longer speak of its commits. */
+    void restored(SimulatedPeer peer) {
+        judgement.forgetStoresOf(peer.number());
     }
 
     private void published(SimulatedPeer peer, Commit commit) {

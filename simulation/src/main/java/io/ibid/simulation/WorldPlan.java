@@ -1,6 +1,7 @@
 package io.ibid.simulation;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Tuning;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param stepsMax how many things happen at most
  * @param absent peers that never come, to see whether it goes wrong without them too
  * @param schedule what happens instead of chance, where chance would hardly lead; null in most worlds
+ * @param tuning the thresholds of all peers; null for those of production
  */
 record WorldPlan(
         long seed,
@@ -26,23 +28,39 @@ record WorldPlan(
         long stepsMax,
         SortedSet<Integer> absent,
         @Nullable Schedule schedule,
-        boolean isStormy) {
+        boolean isStormy,
+        @Nullable Tuning tuning) {
 
     private static final int CROWD = 100;
 
     /** A world in which everything happens that is planned. */
     WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
-        this(seed, ablation, population, machine, traffic, Long.MAX_VALUE, Collections.emptySortedSet(), null, false);
+        this(
+                seed,
+                ablation,
+                population,
+                machine,
+                traffic,
+                Long.MAX_VALUE,
+                Collections.emptySortedSet(),
+                null,
+                false,
+                null);
     }
 
     /** The same world on other machines. */
     WorldPlan with(Machine other) {
-        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, isStormy);
+        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, isStormy, tuning);
+    }
+
+    /** The same world under other thresholds. */
+    WorldPlan with(Tuning other) {
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, isStormy, other);
     }
 
     /** The same world, in a {@link Storm}. */
     WorldPlan stormy() {
-        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, true);
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, true, tuning);
     }
 
     /** The same world, in which a peer never comes. */
@@ -52,7 +70,7 @@ record WorldPlan(
 
     /** The same world, with less in it. */
     WorldPlan only(long steps, SortedSet<Integer> without) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, isStormy);
+        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, isStormy, tuning);
     }
 
     /**
@@ -75,6 +93,11 @@ record WorldPlan(
     /** So many peers that not everything can be looked at. */
     boolean isCrowd() {
         return peers() > CROWD;
+    }
+
+    /** Whether folders are put back to backups by chance: in a third of the worlds that have thresholds of their own. */
+    boolean restoresFolders() {
+        return tuning != null && seed % 3 == 0;
     }
 
     boolean changesWishes() {
