@@ -110,8 +110,8 @@ public enum SyncThreshold implements Threshold {
     BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
-    /** Documents that may wait to be sent out of turn. */
-    OUT_OF_TURN_DOCUMENTS(Range.limit(100_000)),
+    /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
+    QUEUED_EVICTIONS(Range.limit(100_000)),
     /** Requests for the same document in one unit that end the session. */
     NEEDS_PER_DOCUMENT(Range.limit(8)),
     /** The delay of a CUT for commits that did not concern the remote peer. */
@@ -131,6 +131,8 @@ public enum SyncThreshold implements Threshold {
 
     /** Evictions that a new session reports; with more it starts without its resume token. */
     RESUME_EVICTIONS(Range.tunable(10_000, 0, 4)),
+    /** With more reported evictions that no CUT has confirmed, the receiver restarts the session. Senders accept twice as many. */
+    UNCONFIRMED_EVICTIONS(Range.tunable(50_000, 0, 6)),
     /** Senders whose newest resume token is kept in memory. */
     CACHED_TOKENS(Range.limit(1_000)),
     /** How long an interrupted backfill stays staged for the next session. */

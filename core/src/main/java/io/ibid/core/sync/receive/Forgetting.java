@@ -37,6 +37,11 @@ final class Forgetting {
                 (before, now) -> new Told(now.number, Math.min(before.commit, now.commit))));
     }
 
+    /** How many evictions no CUT has confirmed yet. */
+    int unconfirmed() {
+        return told.size();
+    }
+
     /** The next message to send, or null. */
     Message.@Nullable Forget next() {
         if (waiting.isEmpty()) {

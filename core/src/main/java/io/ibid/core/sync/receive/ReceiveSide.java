@@ -293,12 +293,30 @@ public final class ReceiveSide {
         for (Touch touch : commit.touched()) {
             if (touch.evicted()) {
                 evicted.add(touch.key());
+                if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
+                    break;
+                }
             }
         }
         if (!evicted.isEmpty()) {
-            forgetting.add(nameable(evicted), commit.id());
-            tokens.evicted(commit.id());
             lanes.mustBeginAgain();
+            reportEvicted(evicted, commit.id());
+        }
+    }
+
+    /**
+     * Tells the sender that these documents are not here. Too many to keep in memory end the session instead: the resume token is older than
+     * the evictions, so the next session names them or compares what both sides have.
+     */
+    private void reportEvicted(List<DocumentKey> evicted, long commit) {
+        tokens.evicted(commit);
+        if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(forgetting.unconfirmed() + evicted.size())) {
+            session.fail(
+                    FaultCode.BUSY,
+                    "reconnecting to compare: more than " + SyncThreshold.UNCONFIRMED_EVICTIONS.value()
+                            + " documents were evicted");
+        } else {
+            forgetting.add(nameable(evicted), commit);
             forget();
         }
     }

@@ -92,8 +92,12 @@ final class ChangeCursor {
         tombstonesFromHour = hour;
     }
 
+    int queuedEvictions() {
+        return besides == null ? 0 : besides.forgotten.size();
+    }
+
     /** Documents that wait to be sent out of turn. */
-    int outOfTurn() {
+    private int outOfTurn() {
         return besides == null ? 0 : besides.size();
     }
 

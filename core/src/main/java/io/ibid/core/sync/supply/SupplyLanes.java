@@ -4,11 +4,9 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.FreshChanges;
 import io.ibid.core.sync.wire.ByLane;
-import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
-import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -149,13 +147,11 @@ final class SupplyLanes {
     void on(Message.Forget forget) {
         evictions.on(forget);
         forget.documents().forEach(this::forgotten);
-        if (SyncThreshold.OUT_OF_TURN_DOCUMENTS.isExceededBy(
-                all().stream().mapToInt(lane -> lane.cursor().outOfTurn()).sum())) {
-            throw new ProtocolException(
-                    FaultCode.LIMIT,
-                    "FORGET: more than " + SyncThreshold.OUT_OF_TURN_DOCUMENTS.value()
-                            + " documents wait to be sent again");
-        }
+    }
+
+    /** How many documents that the remote peer has evicted wait to be sent again. */
+    int queuedEvictions() {
+        return all().stream().mapToInt(lane -> lane.cursor().queuedEvictions()).sum();
     }
 
     /** The partner has evicted it. */

@@ -8,9 +8,11 @@ import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -154,13 +156,23 @@ public final class SupplySide {
                     .filter(query -> download.queries().contains(query.id))
                     .toList();
             if (wanted.size() == download.queries().size()
-                    && Resumption.mayCarryOn(download, wanted, tags, published, host.ablation())) {
+                    && Resumption.mayCarryOn(download, wanted, tags, published, host.ablation())
+                    && canReportEvictions(published)) {
                 announced.removeAll(wanted);
                 SupplyLane lane = lanes.backfill();
                 lane.carryOn(wanted, download);
                 announce(lane, List.of(), i + 1, download.reached().commit(), published);
             }
         }
+    }
+
+    /**
+     * Whether this side can name all evictions that an interrupted download may contain. The remote peer would never send back one that
+     * is left out. A server with a resume token resumes downloads regardless: its devices rely on that over bad links.
+     */
+    private boolean canReportEvictions(Published published) {
+        return !SyncThreshold.RESUME_EVICTIONS.isExceededBy(published.image().evictions())
+                || (host.config().isServer() && published.token(partner.storeId()) != null);
     }
 
     /** Opens the lane, and lets the partner say what it has of the queries that begin from nothing. */
@@ -246,6 +258,13 @@ public final class SupplySide {
     public void on(Message.Forget forget) {
         requireResumed("FORGET");
         lanes.on(forget);
+        if (SyncThreshold.QUEUED_EVICTIONS.isExceededBy(lanes.queuedEvictions())) {
+            // No CUT has confirmed them, so the remote peer starts its next session by comparing what it has.
+            session.fail(
+                    FaultCode.BUSY,
+                    "reconnecting to compare: more than " + SyncThreshold.QUEUED_EVICTIONS.value()
+                            + " evicted documents wait to be sent again");
+        }
         pump.wake();
     }
 

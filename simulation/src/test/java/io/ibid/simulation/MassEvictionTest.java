@@ -1,0 +1,60 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Subscribed documents come back however many are evicted at once, and nobody is accused of breaking the protocol. */
+class MassEvictionTest extends SessionScene {
+    private static final int CARS_EVICTED = 300;
+    private static final Tuning FEW_IN_RESUME = Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 10);
+
+    /** The errors that ended sessions until all cars were back. */
+    private List<FaultCode> evictAllWhileConnected(Tuning tuning) {
+        try (Tuning.Scope scope = tuning.install()) {
+            connect();
+            insertCars(server, CARS_EVICTED);
+            lab.run(2_000);
+            lab.write(device, t -> ids().forEach(id -> Lab.evict(t, "cars", id)));
+            lab.run(10_000);
+            assertThat(ids()).allMatch(id -> Lab.knows(device, "cars", id));
+        }
+        return lab.sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .filter(Message.Fault.class::isInstance)
+                .map(fault -> ((Message.Fault) fault).code())
+                .toList();
+    }
+
+    private static List<String> ids() {
+        return IntStream.range(0, CARS_EVICTED)
+                .mapToObj(i -> "id-" + (100_000 + i))
+                .toList();
+    }
+
+    @Test
+    void evictions_within_the_limits_keep_the_session() {
+        assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.REMEMBERED_EVICTIONS, 10)))
+                .isEmpty();
+    }
+
+    @Test
+    void a_receiver_with_too_many_to_name_reconnects_once() {
+        assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.UNCONFIRMED_EVICTIONS, 50)))
+                .containsExactly(FaultCode.BUSY);
+        assertThat(lab.labels()).doesNotContain("FORGET");
+    }
+
+    /** Earlier releases name any number of evictions. */
+    @Test
+    void a_sender_that_is_told_of_too_many_reconnects_once() {
+        assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.QUEUED_EVICTIONS, 100)))
+                .containsExactly(FaultCode.BUSY);
+    }
+}
