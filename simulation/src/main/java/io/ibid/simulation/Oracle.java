@@ -1,6 +1,7 @@
 package io.ibid.simulation;
 
 import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
@@ -13,6 +14,8 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -74,6 +77,7 @@ final class Oracle {
     /** A local transaction is decided: notes what it depends on before anybody can see it. */
     void decided(int peer, Head head, Change.Local change) {
         TreeMap<DocumentKey, Dot> dots = new TreeMap<>();
+        TreeMap<DocumentKey, VersionVector> known = new TreeMap<>();
         TreeSet<DocumentKey> deleted = new TreeSet<>();
         for (Change.DocumentChange document : change.documents()) {
             if (!isWatched(document.key())) {
@@ -85,7 +89,8 @@ final class Oracle {
                     shown(peer).evicted.add(evict.key());
                 }
                 case Change.Write write -> {
-                    VersionVector before = head.vv(write.key());
+                    VersionVector before = knownToWriter(head, write);
+                    known.put(write.key(), before);
                     Dot dot = Written.newDot(before, write.delta().vv());
                     claims.written(peer, write.key(), head.record(write.key()), write.delta());
                     truth.computeIfAbsent(write.key(), fresh -> new Document()).merge(write.delta(), 1, Ablation.NONE);
@@ -110,7 +115,8 @@ final class Oracle {
             List<Written> others = byDocument.computeIfAbsent(key, k -> new ArrayList<>());
             for (Written other : others) {
                 Dot own = other.dot(key);
-                if (own.actor().equals(dot.actor()) && !head.vv(key).covers(own)) {
+                if (own.actor().equals(dot.actor())
+                        && !known.getOrDefault(key, VersionVector.EMPTY).covers(own)) {
                     throw new Violation(
                             "I7",
                             "transaction " + written.size() + " writes " + name(key) + " as the author of transaction "
@@ -399,5 +405,16 @@ final class Oracle {
 
     static String name(DocumentKey key) {
         return key.collection() + "/" + key.id();
+    }
+
+    /** The events that a write builds on: those of the stored document, and those of the copy that its stub keeps. */
+    private static VersionVector knownToWriter(Head head, Change.Write write) {
+        DocumentKey key = write.key();
+        Image image = head.newest().image();
+        Delta kept = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                .keptDocument();
+        return kept == null || !kept.vv().isAtMost(write.delta().vv())
+                ? head.vv(key)
+                : head.vv(key).join(kept.vv());
     }
 }

@@ -104,7 +104,7 @@ final class Replicas {
         for (Change.DocumentChange document : change.documents()) {
             documents.add(
                     document instanceof Change.Write write
-                            ? new Change.Write(write.key(), write::delta, write.evicted(), null)
+                            ? new Change.Write(write.key(), write::delta, write.evicted(), write.stub(), null)
                             : document);
         }
         return new Change.Local(change.hlc(), documents, change.sidePuts(), change.node());

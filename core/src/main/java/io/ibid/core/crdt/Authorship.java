@@ -19,12 +19,12 @@ public final class Authorship {
     }
 
     /**
-     * Whether the store must take its next epoch, hence a new actor, before it writes the document. INITIAL documents are exempt:
+     * Whether the store must take a new actor before it writes the document. INITIAL documents are exempt:
      * their event is the same whoever writes it.
      *
      * @param stubHlc the stub that was left when the document was forgotten, 0 when there is none
      */
-    public static boolean needsNewEpoch(VersionVector document, Actor actor, long stubHlc, Ablation ablation) {
+    public static boolean needsNewActor(VersionVector document, Actor actor, long stubHlc, Ablation ablation) {
         return !isObsolete(document, actor, stubHlc) && !ablation.has(Ablation.Switch.AMNESIA);
     }
 

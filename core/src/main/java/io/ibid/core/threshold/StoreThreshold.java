@@ -16,6 +16,12 @@ public enum StoreThreshold implements Threshold {
     KEPT_FIELD_REMOVAL_MS(Range.tunable(24 * 3_600_000L, 10, 5_000)),
     /** With more stubs of evicted documents, the store starts a new actor epoch and drops them all. */
     EVICTION_STUBS(Range.tunable(10_000, 1, 20)),
+    /** From this many actors on, the store avoids becoming another actor of a document. */
+    CROWDED_DOCUMENT_ACTORS(Range.limit(32)),
+    /** The largest evicted document of which a stub keeps a copy. */
+    STUB_COPY_BYTES(Range.limit(1 << 20)),
+    /** How long after the store's last write of a document its stub keeps a copy. */
+    STUB_COPY_MS(Range.limit(35 * 24 * 3_600_000L)),
 
     // ---- transactions
 

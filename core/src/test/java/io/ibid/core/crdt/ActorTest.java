@@ -48,11 +48,11 @@ class ActorTest {
         document.edit(new Dot(10, actor), Ablation.NONE).insert(false);
         long stub = Authorship.stub(document, actor);
         assertThat(stub).isEqualTo(10);
-        assertThat(Authorship.needsNewEpoch(VersionVector.EMPTY, actor, stub, Ablation.NONE))
+        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, stub, Ablation.NONE))
                 .isTrue();
-        assertThat(Authorship.needsNewEpoch(VersionVector.EMPTY, actor, 0, Ablation.NONE))
+        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, 0, Ablation.NONE))
                 .isFalse();
-        assertThat(Authorship.needsNewEpoch(document.vv(), actor, stub, Ablation.NONE))
+        assertThat(Authorship.needsNewActor(document.vv(), actor, stub, Ablation.NONE))
                 .isFalse();
         assertThat(Authorship.isObsolete(document.vv(), actor, stub)).isTrue();
         assertThat(Authorship.stub(document, new Actor(0, 2))).isZero();

@@ -20,6 +20,7 @@ import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
@@ -250,8 +251,8 @@ class CheckTest {
     @Test
     void an_eviction_that_the_change_index_does_not_know_is_named() {
         byte[] key = Keys.evicted(1, id("evicted"));
-        expectPut("evicted", key, new Eviction(3, 0).encode(), "no eviction at commit 3");
-        expectPut("evicted", key, new Eviction(0, 0).encode(), "remembers nothing");
+        expectPut("evicted", key, new Eviction(3, Stub.NONE).encode(), "no eviction at commit 3");
+        expectPut("evicted", key, new Eviction(0, Stub.NONE).encode(), "remembers nothing");
         expectPut("evicted", key, new byte[] {1}, "");
         expectPut("metadata", Keys.meta(Keys.EVICTIONS), Metadata.number(5), "counts 5 evicted documents, there are 1");
     }

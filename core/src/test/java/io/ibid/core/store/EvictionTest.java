@@ -8,17 +8,22 @@ import static io.ibid.core.store.TestStore.struct;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** EVICT, what it leaves, and the rule that no actor writes below its own events. */
@@ -60,39 +65,55 @@ class EvictionTest {
     }
 
     @Test
-    void a_write_on_an_evicted_document_of_ones_own_starts_a_new_epoch_and_clears_all_stubs() {
+    void rewriting_an_evicted_document_takes_a_new_actor_for_that_document_alone() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
             store.upsert("{\"_id\":\"y\"}");
             Actor first = store.store.head().actor(0);
             long own = store.record("x").vv().get(first);
             store.evict("x");
-            store.evict("y");
-            assertThat(eviction(store, "x")).isEqualTo(new Eviction(3, own));
+            assertThat(eviction(store, "x")).isEqualTo(new Eviction(3, new Stub(own, null, null)));
+
             store.upsert("{\"_id\":\"x\",\"a\":1}");
-            assertThat(epoch(store)).isEqualTo(1);
-            assertThat(store.record("x").vv().get(first)).isZero();
-            assertThat(store.record("x").vv().get(store.store.head().actor(1))).isNotZero();
-            assertThat(eviction(store, "x")).as("to be told, but no stub").isEqualTo(new Eviction(3, 0));
-            assertThat(eviction(store, "y")).as("to be told, but no stub").isEqualTo(new Eviction(4, 0));
+            store.update("x", set("a", "2"));
             store.upsert("{\"_id\":\"y\",\"a\":1}");
-            assertThat(epoch(store)).as("no stub, no new epoch").isEqualTo(1);
-            assertThat(eviction(store, "y")).isEqualTo(new Eviction(4, 0));
+            assertThat(actors(store, "x")).containsExactly(first.successor());
+            assertThat(actors(store, "y")).containsExactly(first);
         }
     }
 
     @Test
-    void evicting_foreign_documents_needs_no_stub_and_no_epoch() {
+    void rewriting_many_evicted_documents_in_one_transaction_takes_one_new_actor() {
+        try (TestStore store = new TestStore(1)) {
+            List<String> ids = IntStream.range(0, 2_000).mapToObj(i -> "d" + i).toList();
+            Consumer<Transaction> insertAll = tx -> ids.forEach(
+                    id -> tx.insert(CARS, struct("{\"_id\":\"" + id + "\"}"), Typing.FLEXIBLE, Conflict.FAIL, false));
+            store.transact(insertAll);
+            store.transact(tx -> ids.forEach(id -> tx.evict(CARS, id(id))));
+            store.transact(insertAll);
+
+            assertThat(ids.stream().flatMap(id -> actors(store, id).stream()).distinct())
+                    .containsExactly(store.store.head().actor(0).successor());
+        }
+    }
+
+    private static List<Actor> actors(TestStore store, String id) {
+        VersionVector vv = store.record(id).vv();
+        return IntStream.range(0, vv.size()).mapToObj(vv::actor).toList();
+    }
+
+    @Test
+    void evicting_foreign_documents_needs_no_stub_and_no_new_actor() {
         try (TestStore author = new TestStore(1);
                 TestStore store = new TestStore(2)) {
             author.upsert("{\"_id\":\"x\",\"a\":1}");
             TestUnit.pull(store, author);
             store.evict("x");
-            assertThat(eviction(store, "x").ownHlc()).isZero();
+            assertThat(eviction(store, "x").stub().ownHlc()).isZero();
             TestUnit.pull(store, author);
-            assertThat(eviction(store, "x").ownHlc()).isZero();
+            assertThat(eviction(store, "x").stub().ownHlc()).isZero();
             store.update("x", set("a", "2"));
-            assertThat(epoch(store)).isZero();
+            assertThat(actors(store, "x")).contains(store.store.head().actor(0));
         }
     }
 
@@ -106,14 +127,14 @@ class EvictionTest {
             store.update("x", set("a", "2"));
             TestUnit.pull(current, store);
             store.evict("x");
-            long own = eviction(store, "x").ownHlc();
+            long own = eviction(store, "x").stub().ownHlc();
 
             TestUnit.pull(store, lagging);
-            assertThat(eviction(store, "x").ownHlc()).isEqualTo(own);
+            assertThat(eviction(store, "x").stub().ownHlc()).isEqualTo(own);
             TestUnit.pull(store, current);
-            assertThat(eviction(store, "x").ownHlc()).isZero();
+            assertThat(eviction(store, "x").stub().ownHlc()).isZero();
             store.update("x", set("a", "3"));
-            assertThat(epoch(store)).isZero();
+            assertThat(actors(store, "x")).hasSize(1);
         }
     }
 
@@ -127,7 +148,7 @@ class EvictionTest {
             store.evict("x");
             TestUnit.pull(store, lagging);
             store.update("x", set("b", "3"));
-            assertThat(epoch(store)).isEqualTo(1);
+            assertThat(actors(store, "x")).hasSize(2);
         }
     }
 

@@ -126,9 +126,9 @@ class ReaperTest {
             store.delete("x");
             store.clock.nowMs += 2 * TTL_MS;
             walk(store, rule(100), ALL, 0);
-            assertThat(store.store.written().image().identity().epoch()).isZero();
             store.upsert("{\"_id\":\"x\",\"a\":2}");
-            assertThat(store.store.written().image().identity().epoch()).isEqualTo(1);
+            assertThat(store.record("x").vv().actor(0))
+                    .isEqualTo(store.store.head().actor(0).successor());
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One store with one document, as far as the kernel is concerned: what a store does around it, with the oracle's book-keeping. */
 final class Replica {
@@ -45,8 +46,12 @@ final class Replica {
     final SortedMap<Integer, Long> tokens = new TreeMap<>();
 
     private Actor actor;
-    private long epoch;
     private long stub;
+
+    /** The copy of an evicted document that the stub keeps, with the oracle's events of it; null when none is kept. */
+    private @Nullable Kept kept;
+
+    private record Kept(Delta document, BitSet known) {}
 
     Replica(History history, int number) {
         this.history = history;
@@ -65,10 +70,22 @@ final class Replica {
 
     // ---- local events
 
+    /** Merges the kept copy back, so that the replica can write under the same actor. */
+    private void resumeFromCopy() {
+        if (kept != null
+                && document.merge(kept.document(), commit + 1, history.ablation).changed()) {
+            commit++;
+            known.or(kept.known());
+            history.check(this);
+        }
+        kept = null;
+    }
+
     private Dot nextDot() {
-        if (Authorship.needsNewEpoch(document.vv(), actor, stub, history.ablation)) {
-            actor = Actor.derive(new byte[] {(byte) number}, new byte[16], ++epoch);
+        if (Authorship.needsNewActor(document.vv(), actor, stub, history.ablation)) {
+            actor = actor.successor();
             stub = 0;
+            kept = null;
         }
         long tick = clock.tick(history.now + skewMs);
         return new Dot(HybridClock.timeFor(document.vv(), tick), actor);
@@ -76,6 +93,7 @@ final class Replica {
 
     /** Runs the statements in one transaction; those that find no document do nothing. */
     void run(Statement... statements) {
+        resumeFromCopy();
         Document before = document.copy();
         Edit edit = document.edit(nextDot(), history.ablation);
         Event event = new Event(history.events.size(), edit.dot(), (BitSet) known.clone());
@@ -228,6 +246,10 @@ final class Replica {
 
     void evict() {
         stub = Math.max(stub, Authorship.stub(document, actor));
+        // Odd replicas keep a copy, so that histories have both ways to write after an eviction.
+        if (number % 2 == 1 && stub != 0 && Authorship.isObsolete(document.vv(), actor, stub)) {
+            kept = new Kept(document.extract(Known.NOTHING), known);
+        }
         document = new Document();
         known = new BitSet();
         commit++;

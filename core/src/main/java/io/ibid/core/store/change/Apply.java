@@ -11,6 +11,7 @@ import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
@@ -113,11 +114,14 @@ public final class Apply {
         for (Change.Evict tombstone : reap.tombstones()) {
             Record record = base.record(tombstone.key());
             if (record != null && record.isTombstone()) {
-                tables.reap(tables.collection(tombstone.key().collection()), record, tombstone.ownHlc());
+                tables.reap(tables.collection(tombstone.key().collection()), record, tombstone.stub());
             }
         }
         for (DocumentKey told : reap.evictions()) {
             tables.forgetEviction(tables.collection(told.collection()), told);
+        }
+        for (DocumentKey expired : reap.copies()) {
+            tables.dropCopy(tables.collection(expired.collection()), expired.id());
         }
         CommitChain.drop(batch, base.snapshot(), reap.chainFrom());
     }
@@ -153,7 +157,7 @@ public final class Apply {
             case Change.Evict evict -> {
                 Record record = base.record(evict.key());
                 if (record != null) {
-                    tables.evict(collection, record, evict.ownHlc());
+                    tables.evict(collection, record, evict.stub());
                     touched.add(new Touch(evict.key(), true));
                     evicts = true;
                 }
@@ -169,8 +173,8 @@ public final class Apply {
                             write.key(),
                             edited.base(),
                             encoded,
-                            write.evicted(),
-                            actor -> edited.record().vv().get(actor),
+                            write.stub(),
+                            () -> edited.record().vv(),
                             0);
                     touched.add(new Touch(write.key(), false));
                 } else {
@@ -195,7 +199,7 @@ public final class Apply {
                     write.key(),
                     record,
                     document,
-                    write.evicted(),
+                    write.stub(),
                     delta.vv().maxHlc(),
                     0);
             touched.add(new Touch(write.key(), false));
@@ -207,14 +211,14 @@ public final class Apply {
             DocumentKey key,
             @Nullable Record record,
             Document document,
-            Change.@Nullable Evict evicted,
+            @Nullable Stub stub,
             long nowHlc,
             int origin) {
         Encoded encoded = writer.encode(document, commit, change.hlc());
         if (encoded.removals() > 0 && Removals.forget(document, nowHlc, base.ablation())) {
             encoded = writer.encode(document, commit, change.hlc());
         }
-        tables.write(collection, key, record, encoded, evicted, document.vv()::get, origin);
+        tables.write(collection, key, record, encoded, stub, document::vv, origin);
         relieve();
     }
 

@@ -3,6 +3,7 @@ package io.ibid.core.store.change;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.store.image.IndexStep;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import java.util.BitSet;
@@ -102,15 +103,23 @@ public sealed interface Change extends Proposal {
     /**
      * Forgets what nobody needs any more. Makes no commit: no reader sees a difference.
      *
-     * @param tombstones each forgotten with its height as a stub, see {@link Evict}
+     * @param tombstones each with the stub that it leaves
      * @param evictions documents whose eviction every partner was told of
+     * @param copies documents whose stub drops its copy
      * @param chainFrom the first commit whose part of the chain is kept
      */
-    record Reap(long hlc, List<Evict> tombstones, List<DocumentKey> evictions, long chainFrom, NodeEffects node)
+    record Reap(
+            long hlc,
+            List<Evict> tombstones,
+            List<DocumentKey> evictions,
+            List<DocumentKey> copies,
+            long chainFrom,
+            NodeEffects node)
             implements Change {
         public Reap {
             tombstones = List.copyOf(tombstones);
             evictions = List.copyOf(evictions);
+            copies = List.copyOf(copies);
         }
 
         @Override
@@ -165,12 +174,14 @@ public sealed interface Change extends Proposal {
      * Merges an event into the document.
      *
      * @param evicted the document is forgotten first, and the event is all there is of it
+     * @param stub the document's stub after the event; of this node alone
      * @param edited what is known about the result already; null when the change comes from elsewhere
      */
     record Write(
             DocumentKey key,
             Event event,
             @Nullable Evict evicted,
+            Stub stub,
             @Nullable Edited edited) implements DocumentChange {
 
         public Delta delta() {
@@ -181,7 +192,7 @@ public sealed interface Change extends Proposal {
     /**
      * Forgets the document on this node.
      *
-     * @param ownHlc the time of the newest event in it that the current actor made, 0 when there is none: the height of the stub
+     * @param stub the stub that the document leaves
      */
-    record Evict(DocumentKey key, long ownHlc) implements DocumentChange {}
+    record Evict(DocumentKey key, Stub stub) implements DocumentChange {}
 }

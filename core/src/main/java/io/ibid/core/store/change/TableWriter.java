@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.ChangeValue;
@@ -9,6 +10,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
@@ -21,7 +23,7 @@ import io.ibid.core.value.DocumentId;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,8 +82,8 @@ final class TableWriter {
     /**
      * Puts a record in place of the one before.
      *
-     * @param evicted when the record before was forgotten in the same change
-     * @param ownHlc the time up to which the document has the events of an actor
+     * @param stub the document's stub after a local write; null for a change from a remote peer
+     * @param vv the document's version vector
      * @param origin the number of the store that brought it, 0 for none
      */
     void write(
@@ -89,8 +91,8 @@ final class TableWriter {
             DocumentKey key,
             @Nullable Record before,
             Encoded after,
-            Change.@Nullable Evict evicted,
-            ToLongFunction<Actor> ownHlc,
+            @Nullable Stub stub,
+            Supplier<VersionVector> vv,
             int origin) {
         DocumentId id = key.id();
         collections.add(key.collection());
@@ -104,7 +106,7 @@ final class TableWriter {
         References.write(batch, collection, id, before, after.mayHaveTokens() ? pending : null);
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
-        settleEviction(collection, id, before, evicted == null ? 0 : evicted.ownHlc(), ownHlc);
+        settleEviction(collection, id, before, stub, vv);
     }
 
     private void expiry(int collection, DocumentId id, @Nullable Record before, Encoded after) {
@@ -123,26 +125,20 @@ final class TableWriter {
 
     /** Once a document is written again, the change index says so instead; its stub stays until all that was forgotten is back. */
     private void settleEviction(
-            int collection, DocumentId id, @Nullable Record record, long forgottenHlc, ToLongFunction<Actor> ownHlc) {
-        Eviction before = eviction(collection, id);
-        if (before == null && forgottenHlc == 0) {
+            int collection, DocumentId id, @Nullable Record record, @Nullable Stub local, Supplier<VersionVector> vv) {
+        Eviction before = base.eviction(collection, id);
+        Stub stub = local == null ? Eviction.stubOf(before) : local;
+        if (before == null && stub.isEmpty()) {
             return;
         }
         if (before != null && before.commit() > 0 && record == null) {
             batch.removeOnce(Keys.change(collection, before.commit(), id));
         }
-        long stub = stub(before, forgottenHlc);
-        put(
-                collection,
-                id,
-                before,
-                new Eviction(
-                        before == null ? 0 : before.commit(),
-                        Long.compareUnsigned(ownHlc.applyAsLong(actor), stub) >= 0 ? 0 : stub));
+        put(collection, id, before, new Eviction(before == null ? 0 : before.commit(), stub.afterMerge(vv, actor)));
     }
 
     /** Forgets a document. */
-    void evict(int collection, Record record, long ownHlc) {
+    void evict(int collection, Record record, Stub stub) {
         DocumentId id = record.id();
         collections.add(record.key().collection());
         batch.remove(Keys.document(collection, id));
@@ -154,72 +150,71 @@ final class TableWriter {
         indexes.write(record.key().collection(), id, record, null);
         References.write(batch, collection, id, record, null);
         count(collection, record.flags(), 0);
-        Eviction before = eviction(collection, id);
-        put(collection, id, before, new Eviction(commit, stub(before, ownHlc)));
+        put(collection, id, base.eviction(collection, id), new Eviction(commit, stub));
     }
 
     /** Forgets a tombstone. */
-    void reap(int collection, Record record, long ownHlc) {
+    void reap(int collection, Record record, Stub stub) {
         DocumentId id = record.id();
         batch.remove(Keys.document(collection, id));
         batch.removeOnce(Keys.change(collection, record.commit(), id));
         batch.removeOnce(Keys.tombstone(record.tombstoneHour(), collection, id));
         reaped.merge(collection, record.commit(), Math::max);
-        Eviction before = eviction(collection, id);
-        long stub = stub(before, ownHlc);
-        if (before != null || stub != 0) {
-            put(collection, id, before, new Eviction(0, stub));
-        }
+        put(collection, id, base.eviction(collection, id), new Eviction(0, stub));
     }
 
-    /** Every supplier was told of an eviction; there must be no stub with it. */
+    /** Every supplier was told of an eviction. */
     void forgetEviction(int collection, DocumentKey key) {
         DocumentId id = key.id();
-        Eviction before = eviction(collection, id);
+        Eviction before = base.eviction(collection, id);
         if (before != null && before.commit() > 0) {
             if (base.record(collection, key) == null) {
                 batch.removeOnce(Keys.change(collection, before.commit(), id));
             }
-            put(collection, id, before, new Eviction(0, before.ownHlc()));
+            put(collection, id, before, new Eviction(0, before.stub()));
         }
     }
 
-    private long stub(@Nullable Eviction before, long forgottenHlc) {
-        if (node.startsEpoch()) {
-            return 0;
+    /** Removes the copy that the document's stub keeps. */
+    void dropCopy(int collection, DocumentId id) {
+        Eviction before = base.eviction(collection, id);
+        if (before != null) {
+            put(
+                    collection,
+                    id,
+                    before,
+                    new Eviction(before.commit(), before.stub().withCopy(null)));
         }
-        return before == null || Long.compareUnsigned(before.ownHlc(), forgottenHlc) < 0
-                ? forgottenHlc
-                : before.ownHlc();
     }
 
-    private @Nullable Eviction eviction(int collection, DocumentId id) {
-        Eviction eviction = base.eviction(collection, id);
-        if (eviction == null || !node.startsEpoch()) {
-            return eviction;
-        }
-        return eviction.commit() == 0 ? null : new Eviction(eviction.commit(), 0);
-    }
-
+    /** Replaces an entry of the table of evictions. Both arguments are as in the epoch in which the change was decided. */
     private void put(int collection, DocumentId id, @Nullable Eviction before, Eviction after) {
         byte[] key = Keys.evicted(collection, id);
-        if (!after.isVoid()) {
-            batch.put(key, after.encode());
-            evictions += before == null ? 1 : 0;
-        } else if (before != null) {
+        boolean exists = before != null && !inThisEpoch(before).isVoid();
+        Eviction entry = inThisEpoch(after);
+        if (!entry.isVoid()) {
+            batch.put(key, entry.encode());
+            evictions += exists ? 0 : 1;
+        } else if (exists) {
             batch.remove(key);
             evictions--;
         }
     }
 
-    /** A new actor has issued no events that could have been forgotten: all stubs go. */
+    private Eviction inThisEpoch(Eviction eviction) {
+        return node.startsEpoch()
+                ? new Eviction(eviction.commit(), eviction.stub().inNextEpoch())
+                : eviction;
+    }
+
+    /** A new actor has issued no events that could have been forgotten, so most stubs go. */
     private void startEpoch() {
         identity = identity.withEpoch(node.epoch());
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());
-        evictions -= Stubs.clear(base.snapshot(), batch);
+        evictions -= Stubs.startEpoch(base.snapshot(), batch);
     }
 
-    /** As {@link #startEpoch}, with the actors of another store. */
+    /** Takes a new store id, and so new actors for all documents. */
     void renew(StoreId storeId) {
         identity = identity.renewed(storeId);
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());

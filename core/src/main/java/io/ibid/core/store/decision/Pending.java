@@ -6,6 +6,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Record;
@@ -141,10 +142,8 @@ final class Pending {
         return evicted == null ? base : null;
     }
 
-    /** The height of the stub that the current actor must not write below. */
-    long stub() {
-        long left = eviction == null ? 0 : eviction.ownHlc();
-        long forgotten = evicted == null ? 0 : evicted.ownHlc();
-        return Long.compareUnsigned(left, forgotten) < 0 ? forgotten : left;
+    /** The document's stub, apart from what the transaction has written. */
+    Stub stub() {
+        return evicted == null ? Eviction.stubOf(eviction) : evicted.stub();
     }
 }

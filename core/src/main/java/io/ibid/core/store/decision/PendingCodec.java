@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.value.ByteReader;
@@ -30,7 +31,7 @@ final class PendingCodec {
                 | (encoded == null ? 0 : ENCODED));
         out.varint(pending.savepoint);
         if (evicted != null) {
-            out.varint(evicted.ownHlc());
+            out.blob(evicted.stub().write(new ByteWriter()).toByteArray());
         }
         if (dot != null) {
             out.fixed64(dot.hlc()).bytes(dot.actor().bytes());
@@ -47,7 +48,8 @@ final class PendingCodec {
         ByteReader in = new ByteReader(bytes);
         int flags = in.u8();
         int savepoint = in.varint(Integer.MAX_VALUE);
-        Change.Evict evicted = (flags & EVICTED) == 0 ? null : new Change.Evict(key, in.varint());
+        Change.Evict evicted =
+                (flags & EVICTED) == 0 ? null : new Change.Evict(key, Stub.read(new ByteReader(in.blob())));
         Dot dot = (flags & DOT) == 0 ? null : new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
         Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         in.expectEnd();

@@ -1,10 +1,12 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
@@ -77,18 +79,20 @@ public final class Reaper {
         Epochs epochs = new Epochs(head, image.identity().epoch());
         List<Change.Evict> tombstones = new ArrayList<>();
         List<DocumentKey> evictions = new ArrayList<>();
+        List<DocumentKey> copies = new ArrayList<>();
         if (nextTombstone != null) {
             nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
-            nextEviction = told(image, nextEviction, evictions);
+            nextEviction = told(head, nextEviction, evictions, copies);
         }
         reaped += tombstones.size();
         long chainFrom = Math.max(0, head.commitId() - rule.chainCommitsKept);
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
-        return tombstones.isEmpty() && evictions.isEmpty() && !dropsChain
+        return tombstones.isEmpty() && evictions.isEmpty() && copies.isEmpty() && !dropsChain
                 ? Change.NOTHING
-                : new Change.Reap(head.lastTime(), tombstones, evictions, chainFrom, head.effects(epochs.epoch));
+                : new Change.Reap(
+                        head.lastTime(), tombstones, evictions, copies, chainFrom, head.effects(epochs.epoch));
     }
 
     /** Gives where the next step goes on; null at the end. */
@@ -115,16 +119,20 @@ public final class Reaper {
                     throw Corruption.of(cursor.key(), "there is no tombstone of it", null);
                 }
                 if (guard.mayForget(key.collection(), record.commit())) {
-                    long own = record.vv().get(head.actor(epochs.epoch));
-                    epochs.stub(own);
-                    tombstones.add(new Change.Evict(key, own));
+                    Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                            .afterForgetting(
+                                    record.vv(), head.actor(image.identity().epoch()))
+                            .withCopy(null);
+                    epochs.stub(stub.ownHlc());
+                    tombstones.add(new Change.Evict(key, stub));
                 }
             }
         }
         return null;
     }
 
-    private byte @Nullable [] told(Image image, byte[] from, List<DocumentKey> evictions) {
+    private byte @Nullable [] told(Head head, byte[] from, List<DocumentKey> evictions, List<DocumentKey> copies) {
+        Image image = head.image();
         long told = Long.MAX_VALUE;
         for (Token token : image.tokens().values()) {
             told = Math.min(told, toldUpTo.applyAsLong(token));
@@ -136,8 +144,13 @@ public final class Reaper {
                 }
                 byte[] value = cursor.value();
                 Eviction eviction = Corruption.read(cursor.key(), () -> Eviction.decode(new ByteReader(value)));
-                if (eviction.commit() > 0 && eviction.commit() <= told && eviction.ownHlc() == 0) {
+                Stub stub = eviction.stub();
+                if (eviction.commit() > 0 && eviction.commit() <= told && stub.ownHlc() == 0) {
                     evictions.add(image.documentKey(cursor.key(), 1));
+                } else if (stub.copy() != null
+                        && StoreThreshold.STUB_COPY_MS.isExceededBy(
+                                head.wallMs() - HybridClock.milliseconds(stub.ownHlc()))) {
+                    copies.add(image.documentKey(cursor.key(), 1));
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Cursor;
@@ -10,6 +11,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.change.Removals;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
@@ -78,7 +80,9 @@ final class SealedDocuments implements Iterable<Change.DocumentChange> {
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
         }
         Edited edited = new Edited(pending.key, image, pending.base, encoded);
-        return new Change.Write(pending.key, event, pending.evicted(), edited);
+        Dot dot = pending.dot();
+        Stub stub = dot == null ? pending.stub() : pending.stub().afterWrite(dot.actor(), before.size());
+        return new Change.Write(pending.key, event, pending.evicted(), stub, edited);
     }
 
     @Override

@@ -2,13 +2,14 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
-import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.InitialContent;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
@@ -25,6 +26,8 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
@@ -32,6 +35,7 @@ import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.TypedFields;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -62,8 +66,10 @@ public final class Transaction implements Target {
     private List<Warning> warnings = new ArrayList<>();
     private final PendingEntries.Kept pendingEntries = new PendingEntries.Kept(this);
     private int savepoint;
-    private Actor actor;
-    private long epoch;
+    private final Actor actor;
+    /** The store's epoch after this transaction. */
+    private long nextEpoch;
+
     private long hlc;
     private boolean sealed;
 
@@ -78,8 +84,8 @@ public final class Transaction implements Target {
         this.writer = new RecordWriter(image.names(), image.ablation());
         this.pendings = new PendingTable(image, head.spill());
         this.expected = new Expected(image);
-        this.epoch = image.identity().epoch();
-        this.actor = head.actor(epoch);
+        this.nextEpoch = image.identity().epoch();
+        this.actor = head.actor(nextEpoch);
     }
 
     @Override
@@ -184,7 +190,7 @@ public final class Transaction implements Target {
     private boolean insertInitial(Pending pending, Value.Struct document, TypedFields fields) {
         InitialContent content = new InitialContent();
         fields.insert(content, document);
-        // The event is everybody's and exempt from the rule of no amnesia, so it is no reason for a new epoch.
+        // The event is everybody's and exempt from the rule of no amnesia, so it is no reason for a new actor.
         note(pending);
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), actor);
         Document target = pending.document(image);
@@ -204,7 +210,9 @@ public final class Transaction implements Target {
             return false;
         }
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
-        if (overwrite != null && !image.ablation().has(Ablation.Switch.EXISTUPD)) {
+        if (overwrite != null
+                && pending.stub().copy() == null
+                && !image.ablation().has(Ablation.Switch.EXISTUPD)) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;
@@ -260,15 +268,25 @@ public final class Transaction implements Target {
         note(pending);
         Change.Evict evicted = pending.evicted();
         if (evicted == null && pending.base != null) {
-            long own = pending.base.vv().get(actor);
-            evicted = new Change.Evict(pending.key, own);
-            if (own != 0 && head.countsStub()) {
-                nextEpoch();
-            }
+            evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stub(), pending.base));
         }
         pending.evict(evicted);
         pendings.written(0);
         return true;
+    }
+
+    private Stub stubAfterEviction(Stub before, Record evicted) {
+        Stub stub = before.afterForgetting(evicted.vv(), actor);
+        // Without a remote peer nobody collects the document's actors, so a new one costs nothing.
+        if (stub.wantsCopy(evicted.vv())
+                && !StoreThreshold.STUB_COPY_BYTES.isExceededBy(evicted.sizeBytes())
+                && Stubs.hasRemotePeers(image.snapshot())) {
+            return stub.withCopy(evicted.document().extract(Known.NOTHING));
+        }
+        if (stub.ownHlc() != 0 && head.countsStub()) {
+            nextEpoch = image.identity().epoch() + 1;
+        }
+        return stub;
     }
 
     // ---- how they do it
@@ -319,6 +337,10 @@ public final class Transaction implements Target {
     }
 
     private Edit edit(Pending pending, Document document) {
+        Delta kept = pending.stub().keptDocument();
+        if (kept != null) {
+            document.merge(kept, Arrivals.PENDING, image.ablation());
+        }
         return document.edit(event(pending, document.vv()), pending.before(), image.ablation());
     }
 
@@ -327,14 +349,11 @@ public final class Transaction implements Target {
         note(pending);
         Dot dot = pending.dot();
         if (dot == null) {
-            if (Authorship.needsNewEpoch(vv, actor, pending.stub(), image.ablation())) {
-                nextEpoch();
-            }
             long time = HybridClock.timeFor(vv, tick());
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
-            dot = new Dot(time, actor);
+            dot = new Dot(time, pending.stub().author(vv, actor, image.ablation()));
             pending.begin(dot);
         }
         return dot;
@@ -345,11 +364,6 @@ public final class Transaction implements Target {
             hlc = head.tick();
         }
         return hlc;
-    }
-
-    private void nextEpoch() {
-        epoch++;
-        actor = head.actor(epoch);
     }
 
     /** Encodes what a statement has left, for its readers and for apply, and holds it to the limits. */
@@ -376,6 +390,6 @@ public final class Transaction implements Target {
         if (!documents.iterator().hasNext()) {
             return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
         }
-        return new Change.Local(tick(), documents, sidePuts, head.effects(epoch));
+        return new Change.Local(tick(), documents, sidePuts, head.effects(nextEpoch));
     }
 }

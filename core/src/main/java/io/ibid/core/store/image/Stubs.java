@@ -6,43 +6,64 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
+import java.util.function.Predicate;
 
-/**
- * The stubs of evicted documents, all together. A stub keeps an actor from writing a document of which it has forgotten events of its
- * own; a new actor makes all of them pointless. Stateless.
- */
+/** Operations on all {@link Stub stubs} of a store. Stateless. */
 public final class Stubs {
 
     private Stubs() {}
 
+    /** How many stubs a new epoch would remove. */
     public static int count(Snapshot snapshot) {
         int count = 0;
         try (Cursor cursor = scan(snapshot)) {
             while (cursor.next()) {
-                count += eviction(cursor).ownHlc() == 0 ? 0 : 1;
+                Stub stub = eviction(cursor).stub();
+                count += !stub.isEmpty() && stub.inNextEpoch().isEmpty() ? 1 : 0;
             }
         }
         return count;
     }
 
-    /** Removes all stubs; entries that still tell partners of an eviction stay. Says how many entries went. */
+    /** Removes all stubs, for a store with a new id. Returns how many entries were removed with them. */
     public static int clear(Snapshot snapshot, Batch batch) {
+        return clear(snapshot, batch, stub -> true);
+    }
+
+    /** Removes the stubs that a new epoch makes obsolete. Returns how many entries were removed with them. */
+    public static int startEpoch(Snapshot snapshot, Batch batch) {
+        return clear(snapshot, batch, stub -> stub.inNextEpoch().isEmpty());
+    }
+
+    /** An entry stays without its stub while remote peers still have to be told of the eviction. */
+    private static int clear(Snapshot snapshot, Batch batch, Predicate<Stub> isObsolete) {
         int removed = 0;
         try (Cursor cursor = scan(snapshot)) {
             while (cursor.next()) {
                 Eviction eviction = eviction(cursor);
-                if (eviction.ownHlc() == 0) {
+                if (eviction.stub().isEmpty() || !isObsolete.test(eviction.stub())) {
                     continue;
                 }
                 if (eviction.commit() == 0) {
                     batch.remove(cursor.key());
                     removed++;
                 } else {
-                    batch.put(cursor.key(), new Eviction(eviction.commit(), 0).encode());
+                    batch.put(cursor.key(), new Eviction(eviction.commit(), Stub.NONE).encode());
                 }
             }
         }
         return removed;
+    }
+
+    /** Whether the store has a resume token or an acknowledgement of any remote peer. */
+    public static boolean hasRemotePeers(Snapshot snapshot) {
+        return hasEntries(snapshot, new byte[] {Keys.TOKENS}) || hasEntries(snapshot, Keys.acknowledgements());
+    }
+
+    private static boolean hasEntries(Snapshot snapshot, byte[] prefix) {
+        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+            return cursor.next();
+        }
     }
 
     private static Cursor scan(Snapshot snapshot) {

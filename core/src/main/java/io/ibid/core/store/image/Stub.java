@@ -1,0 +1,135 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.DeltaCodec;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a store remembers in order to choose the actor under which it writes one document ({@link Authorship}). Most documents need
+ * no stub: the store writes them under the actor of its epoch. Immutable.
+ *
+ * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an eviction only this
+ * document gets a new actor. Once the document has many actors, the store keeps its actor across epochs; and if it keeps evicting and
+ * rewriting the document, it keeps a copy to continue from. See docs/decisions/actors.md.
+ *
+ * @param ownHlc the time of the actor's newest event that the store has evicted or purged; 0 if the document has all its events
+ * @param lineage null if the store writes the document under the actor of its epoch
+ * @param copy the evicted document with all events of the actor, as an encoded {@link Delta}; null if none is kept
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] copy) {
+
+    public static final Stub NONE = new Stub(0, null, null);
+
+    /**
+     * The actor that the store uses for this document alone.
+     *
+     * @param actors how many actors the document has at least, counting those that the store has evicted
+     * @param isRewritten whether the store has written the document again after evicting it
+     */
+    public record Lineage(Actor actor, int actors, boolean isRewritten) {}
+
+    public boolean isEmpty() {
+        return ownHlc == 0 && lineage == null;
+    }
+
+    // ---- writing the document
+
+    /** The actor that may write the document, given the events that it has now. */
+    public Actor author(VersionVector document, Actor epochActor, Ablation ablation) {
+        Actor actor = actor(epochActor);
+        return copy == null && Authorship.needsNewActor(document, actor, ownHlc, ablation) ? actor.successor() : actor;
+    }
+
+    /** The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none. */
+    public @Nullable Delta keptDocument() {
+        return copy == null ? null : DeltaCodec.decode(copy);
+    }
+
+    /**
+     * The stub after a local write.
+     *
+     * @param actors the size of the document's version vector before the write
+     */
+    public Stub afterWrite(Actor author, int actors) {
+        int known = lineage == null ? 0 : lineage.actors();
+        if (ownHlc != 0) {
+            return new Stub(0, new Lineage(author, Math.max(known, actors) + (copy == null ? 1 : 0), true), null);
+        }
+        boolean isCrowded = actors > known && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(actors);
+        return isCrowded
+                ? new Stub(0, new Lineage(author, actors, lineage != null && lineage.isRewritten()), null)
+                : this;
+    }
+
+    /** The stub once the document is stored with these events: a remote peer may have brought back what was evicted. */
+    public Stub afterMerge(Supplier<VersionVector> document, Actor epochActor) {
+        return ownHlc != 0 && Authorship.isObsolete(document.get(), actor(epochActor), ownHlc)
+                ? new Stub(0, lineage, null)
+                : this;
+    }
+
+    // ---- forgetting the document
+
+    /** The stub after a document with these events was evicted or purged. */
+    public Stub afterForgetting(VersionVector document, Actor epochActor) {
+        long forgotten = document.get(actor(epochActor));
+        return Long.compareUnsigned(forgotten, ownHlc) > 0 ? new Stub(forgotten, lineage, null) : this;
+    }
+
+    /** Whether the store is likely to rewrite the evicted document, which has too many actors to get another one each time. */
+    public boolean wantsCopy(VersionVector document) {
+        return lineage != null
+                && lineage.isRewritten()
+                && ownHlc != 0
+                && Authorship.isObsolete(document, lineage.actor(), ownHlc)
+                && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(Math.max(lineage.actors(), document.size()));
+    }
+
+    public Stub withCopy(@Nullable Delta document) {
+        return new Stub(ownHlc, lineage, document == null ? null : DeltaCodec.encode(document));
+    }
+
+    /** The stub in the next epoch. Its actor has written nothing yet, so only a stub that spares a crowded document an actor stays. */
+    public Stub inNextEpoch() {
+        boolean isKept = copy != null
+                || (lineage != null
+                        && ownHlc == 0
+                        && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(lineage.actors()));
+        return isKept ? this : NONE;
+    }
+
+    private Actor actor(Actor epochActor) {
+        return lineage == null ? epochActor : lineage.actor();
+    }
+
+    // ---- bytes
+
+    /** Writes the stub as the last field of a value. */
+    public ByteWriter write(ByteWriter out) {
+        out.varint(ownHlc);
+        if (lineage != null) {
+            out.bytes(lineage.actor().bytes()).varint(lineage.actors()).u8(lineage.isRewritten() ? 1 : 0);
+        }
+        return copy == null ? out : out.blob(copy);
+    }
+
+    /** Reads to the end of the value. */
+    public static Stub read(ByteReader in) {
+        long ownHlc = in.varint();
+        Lineage lineage = in.remaining() == 0
+                ? null
+                : new Lineage(Actor.of(in.bytes(Actor.LENGTH)), in.varint(Integer.MAX_VALUE), in.varint(1) == 1);
+        byte[] copy = in.remaining() == 0 ? null : in.blob();
+        in.expectEnd();
+        return new Stub(ownHlc, lineage, copy);
+    }
+}
