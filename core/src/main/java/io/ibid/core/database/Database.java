@@ -11,6 +11,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.live.LiveQuery;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
@@ -82,9 +83,7 @@ public final class Database implements Writer {
                 env.randomness(),
                 config.ablation(),
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
-        long batchBytes = config.sync().unitBytesMax();
-        store.limitBatches(batchBytes);
-        store.spillTo(env.scratch(), batchBytes / 2);
+        store.limitMemory(env.memory().of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
         this.statements = new StatementCache(() -> parameters.current().get(Catalogue.DQL_STATEMENT_CACHE_SIZE));
         this.turn = new WriterTurn(env.clock());
         this.watch = new TransactionWatch(turn, env.clock(), env.timers(), parameters);
@@ -273,6 +272,7 @@ public final class Database implements Writer {
                 case Change change -> write(change);
             };
         } catch (Throwable e) { // a statement's error, an application's, a broken invariant: its writer hears of it
+            write(Change.NOTHING); // frees the memory and the spill table of an abandoned transaction
             return new Turn.Failed(e);
         }
     }

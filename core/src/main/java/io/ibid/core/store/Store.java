@@ -6,6 +6,7 @@ import io.ibid.core.env.Randomness;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
@@ -15,6 +16,7 @@ import io.ibid.core.store.change.Applied;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Parts;
+import io.ibid.core.store.change.WriteMemory;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Spill;
 import io.ibid.core.store.image.Image;
@@ -40,16 +42,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Store implements AutoCloseable {
 
-    /** How large one batch is at most, unless told otherwise; a larger change is written in parts: 256 MiB. */
-    public static final long BATCH_BYTES_MAX = 256L << 20;
-
     private final Storage storage;
     private final Residence residence;
     private final Names names;
     private final Clock wall;
     private final SystemRows systemRows = new SystemRows();
     private final Head head;
-    private long batchBytesMax = BATCH_BYTES_MAX;
+    private MemoryAccount account = MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES);
+    private WriteMemory batchMemory = new WriteMemory(account, Long.MAX_VALUE);
     private @Nullable Spill spill;
     private volatile Published published;
     private boolean isSettled;
@@ -117,9 +117,17 @@ public final class Store implements AutoCloseable {
         systemRows.register(collection);
     }
 
+    /** Bounds the memory of writes: a batch gets half of the account's share at most, and a transaction half as much before it spills. */
+    public void limitMemory(MemoryAccount writes, long batchBytesMax, Storage scratch) {
+        account = writes;
+        long batchBytes = Math.min(batchBytesMax, writes.shareBytes() / 2);
+        limitBatches(batchBytes);
+        spillTo(scratch, batchBytes / 2);
+    }
+
     /** Changes above this size, in bytes of memory, are written in parts from now on ({@code unit_bytes_max}). Holder of the writer turn. */
     public void limitBatches(long bytes) {
-        batchBytesMax = bytes;
+        batchMemory = new WriteMemory(account, bytes);
     }
 
     /**
@@ -127,7 +135,7 @@ public final class Store implements AutoCloseable {
      * store uses the table {@code W} alone. Holder of the writer turn.
      */
     public void spillTo(Storage scratch, long keptBytesMax) {
-        spill = new Spill(scratch, keptBytesMax);
+        spill = new Spill(scratch, new WriteMemory(account, keptBytesMax));
         head.spillTo(spill);
     }
 
@@ -157,7 +165,7 @@ public final class Store implements AutoCloseable {
      */
     public @Nullable Commit write(Change change) {
         if (change instanceof Change.Beside beside && beside.isEmpty()) {
-            clearSpill();
+            releaseWrite();
             return null;
         }
         if (!isSettled) {
@@ -168,7 +176,7 @@ public final class Store implements AutoCloseable {
         Published previous = head.newest();
         Image before = previous.image();
         long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
-        Parts parts = new Parts(storage, commitId, batchBytesMax);
+        Parts parts = new Parts(storage, commitId, batchMemory);
         Applied applied = apply(change, before, commitId, parts);
         Recent recent = parts.isEmpty() ? before.recent().after(applied.batch()) : Recent.NONE;
         if (parts.isEmpty()) {
@@ -191,13 +199,14 @@ public final class Store implements AutoCloseable {
                         before.ablation()),
                 systemRows);
         head.moveTo(newest, change);
-        clearSpill();
+        releaseWrite();
         Commit commit = change.makesCommit() ? commit(change, commitId, applied, previous) : null;
         previous.close();
         return commit;
     }
 
-    private void clearSpill() {
+    private void releaseWrite() {
+        batchMemory.release();
         if (spill != null) {
             spill.clear();
         }

@@ -27,6 +27,10 @@ public enum StoreThreshold implements Threshold {
 
     /** A transaction spills its writes to disk above this size, or earlier if memory is short. */
     PENDING_WRITE_BYTES(Range.tunable(256 << 20, 500, 20_000)),
+    /** A transaction or a batch keeps this much without asking the memory budget, so that small writes always go through. */
+    UNRESERVED_WRITE_BYTES(Range.tunable(64 << 10, 100, 4_000)),
+    /** A larger encoding buffer is dropped after use instead of being kept for the next document. */
+    REUSED_RECORD_BUFFER_BYTES(Range.tunable(256 << 10, 100, 4_000)),
     /** The size of one batch written to the spill table. */
     SPILL_BATCH_BYTES(Range.tunable(1 << 20, 100, 4_000)),
     /** How many documents a commit reads back from the spill table at a time. */
@@ -50,12 +54,6 @@ public enum StoreThreshold implements Threshold {
     UNIT_TOUCHED_DOCUMENTS(Range.tunable(64, 0, 4)),
     /** How many touched documents are read back from the change index at a time. */
     TOUCHED_READ_DOCUMENTS(Range.tunable(256, 1, 8)),
-    /** How many of the last written records stay in memory; few, so that a miss costs next to nothing. */
-    RECENT_RECORDS(Range.tunable(16, 1, 3)),
-    /** A larger record is not kept among the recent ones. */
-    RECENT_RECORD_BYTES(Range.tunable(16 << 10, 20, 200)),
-    /** A batch with more operations clears the recent records. */
-    RECENT_BATCH_OPERATIONS(Range.tunable(128, 4, 16)),
 
     // ---- units from remote peers
 

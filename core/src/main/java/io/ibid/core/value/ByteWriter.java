@@ -189,6 +189,12 @@ public final class ByteWriter {
         return Arrays.copyOf(buffer, size);
     }
 
+    /** Empties the writer and frees its buffer. */
+    public void discardBuffer() {
+        buffer = new byte[0];
+        size = 0;
+    }
+
     /** Forgets what was written and keeps the room. */
     public ByteWriter clear() {
         size = 0;
@@ -236,7 +242,8 @@ public final class ByteWriter {
         if (needed > Integer.MAX_VALUE - 16) {
             throw new MalformedException("An encoding of more than 2 GiB");
         }
-        long doubled = Math.min(buffer.length * 2L, Integer.MAX_VALUE - 16);
-        buffer = Arrays.copyOf(buffer, (int) Math.max(needed, doubled));
+        // The slack keeps a few bytes behind one large value from doubling the buffer.
+        long wanted = Math.max(needed + needed / 64, buffer.length * 2L);
+        buffer = Arrays.copyOf(buffer, (int) Math.min(wanted, Integer.MAX_VALUE - 16));
     }
 }

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.Index;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Source;
@@ -21,6 +23,7 @@ import io.ibid.core.store.change.Applied;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Parts;
+import io.ibid.core.store.change.WriteMemory;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
@@ -44,7 +47,10 @@ class IndexEntriesTest {
                 image.head().commit() + 1,
                 change,
                 store.store.head().actor(image.identity().epoch()),
-                new Parts(store.storage, image.head().commit() + 1, Long.MAX_VALUE));
+                new Parts(
+                        store.storage,
+                        image.head().commit() + 1,
+                        new WriteMemory(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES), Long.MAX_VALUE)));
         return applied.batch().operations().stream()
                 .filter(operation -> operation.key()[0] == Keys.INDEX_ENTRIES)
                 .toList();

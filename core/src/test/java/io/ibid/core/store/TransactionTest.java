@@ -18,7 +18,6 @@ import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.Warning;
-import io.ibid.core.store.decision.Savepoint;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
@@ -223,11 +222,11 @@ class TransactionTest {
         store.transact(tx -> {
             tx.savepoint();
             tx.update(CARS, id("x"), List.of(set("a", "2"), increment("n", 1)), Typing.FLEXIBLE);
-            Savepoint second = tx.savepoint();
+            tx.savepoint();
             tx.update(CARS, id("x"), List.of(set("a", "3"), increment("n", 1)), Typing.FLEXIBLE);
             insert(tx, "{\"_id\":\"y\"}", Conflict.FAIL);
             tx.delete(CARS, id("x"));
-            tx.rollback(second);
+            tx.rollbackToSavepoint();
             assertThat(TestStore.json(tx.source().find(CARS, id("x"), Typing.FLEXIBLE)))
                     .isEqualTo("{\"_id\":\"x\",\"a\":2,\"n\":1}");
             assertThat(tx.source().find(CARS, id("y"), Typing.FLEXIBLE)).isNull();
@@ -240,9 +239,9 @@ class TransactionTest {
     @Test
     void a_transaction_that_undid_everything_makes_no_commit() {
         store.transact(tx -> {
-            Savepoint start = tx.savepoint();
+            tx.savepoint();
             insert(tx, "{\"_id\":\"y\"}", Conflict.FAIL);
-            tx.rollback(start);
+            tx.rollbackToSavepoint();
         });
         assertThat(store.store.head().commitId()).isZero();
     }

@@ -6,7 +6,6 @@ import static io.ibid.core.store.TestStore.id;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.store.decision.Savepoint;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -55,10 +54,10 @@ final class Workload {
                 }
             }
             default -> {
-                Savepoint start = tx.savepoint();
+                tx.savepoint();
                 tx.update(collection, id(id), modifications(), Typing.FLEXIBLE);
                 tx.delete(collection, id(document()));
-                tx.rollback(start);
+                tx.rollbackToSavepoint();
             }
         }
     }

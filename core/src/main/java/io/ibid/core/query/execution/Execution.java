@@ -17,7 +17,6 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
-import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.explain.Operator;
 import io.ibid.core.query.explain.Profile;
 import io.ibid.core.query.explain.ProgramText;
@@ -25,6 +24,7 @@ import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.plan.Plan;
+import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.QueryException;
@@ -33,9 +33,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one program once. Confined to one call, a streamed result included. */
@@ -123,7 +122,7 @@ public final class Execution {
                 case Value other -> inserting.add(other, document.at());
             }
         }
-        return finished(insert, inserting.written, insert.returning(), target, inserting.images);
+        return inserting.written.result();
     }
 
     /** A SELECT over the collection that is inserted into is read to its end first, or it would meet its own documents. */
@@ -156,13 +155,13 @@ public final class Execution {
     private final class Inserting {
         private final Program.Insert insert;
         private final Target target;
-        private final Set<DocumentId> seen = new LinkedHashSet<>();
-        private final WrittenIds written = new WrittenIds();
-        private final List<Row> images = new ArrayList<>();
+        private final DistinctIds seen = new DistinctIds(scope);
+        private final Written written;
 
         Inserting(Program.Insert insert, Target target) {
             this.insert = insert;
             this.target = target;
+            this.written = new Written(insert, insert.returning(), target);
         }
 
         private @Nullable DocumentId insert(Value.Struct document) {
@@ -185,16 +184,13 @@ public final class Execution {
                 }
                 DocumentId id = insert(document);
                 if (id != null) {
-                    keepId(written, id);
-                    if (insert.returning() != null) {
-                        keepImage(
-                                images,
-                                target.source()
-                                        .find(
-                                                insert.target().collection(),
-                                                id,
-                                                insert.target().typing()));
-                    }
+                    written.add(
+                            id,
+                            () -> target.source()
+                                    .find(
+                                            insert.target().collection(),
+                                            id,
+                                            insert.target().typing()));
                 }
             } catch (IbidException failure) {
                 throw placed(failure, at);
@@ -203,8 +199,7 @@ public final class Execution {
     }
 
     public Result update(Program.Update update, Target target) {
-        WrittenIds written = new WrittenIds();
-        List<Row> images = new ArrayList<>();
+        Written written = new Written(update, update.returning(), target);
         String collection = update.target().collection();
         Source source = target.source();
         try (Cursor rows = open(update, update.rows(), source)) {
@@ -223,17 +218,13 @@ public final class Execution {
                     throw placed(failure, update.changes().get(index).at());
                 }
                 if (changed) {
-                    keepId(written, id);
-                    if (update.returning() != null) {
-                        keepImage(
-                                images,
-                                target.source()
-                                        .find(collection, id, update.target().typing()));
-                    }
+                    written.add(
+                            id,
+                            () -> source.find(collection, id, update.target().typing()));
                 }
             }
         }
-        return finished(update, written, update.returning(), target, images);
+        return written.result();
     }
 
     private Modification modification(Program.Change change) {
@@ -278,8 +269,7 @@ public final class Execution {
     }
 
     public Result remove(Program.Remove remove, Target target) {
-        WrittenIds removed = new WrittenIds();
-        List<Row> images = new ArrayList<>();
+        Written removed = new Written(remove, remove.returning(), target);
         String collection = remove.target().collection();
         Source source = target.source();
         try (Cursor rows = open(remove, remove.rows(), source)) {
@@ -290,14 +280,11 @@ public final class Execution {
                         ? target.system().delete(collection, id)
                         : remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
                 if (done) {
-                    keepId(removed, id);
-                    if (remove.returning() != null) {
-                        keepImage(images, row);
-                    }
+                    removed.add(id, () -> row);
                 }
             }
         }
-        return finished(remove, removed, remove.returning(), target, images);
+        return removed.result();
     }
 
     private Row current() {
@@ -308,39 +295,66 @@ public final class Execution {
         return row;
     }
 
-    private void keepId(WrittenIds ids, DocumentId id) {
-        scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
-    }
+    /** Collects what a mutation returns: the ids of its documents, its warnings and the rows of RETURNING. */
+    private final class Written {
+        private final Program program;
+        private final @Nullable Plan returning;
+        private final Target target;
+        private final WrittenIds ids = new WrittenIds();
+        private final List<ResultRow> rows = new ArrayList<>();
+        /** The documents for a RETURNING that aggregates them. */
+        private final List<Row> aggregated = new ArrayList<>();
 
-    private void keepImage(List<Row> images, @Nullable Row image) {
-        if (image != null) {
-            scope.memory().grow(image.memoryBytes(), "RETURNING", "narrow the WHERE clause");
-            images.add(image);
+        Written(Program program, @Nullable Plan returning, Target target) {
+            this.program = program;
+            this.returning = returning;
+            this.target = target;
         }
-    }
 
-    private Result finished(
-            Program program, List<Value> ids, @Nullable Plan returning, Target target, List<Row> images) {
-        for (Warning warning : target.warnings()) {
-            scope.warnings().add(warning);
+        /** @param document asked only for RETURNING */
+        void add(DocumentId id, Supplier<@Nullable Row> document) {
+            scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
+            target.warnings().forEach(scope.warnings()::add);
+            Row image = returning == null ? null : document.get();
+            if (image == null) {
+                return;
+            }
+            if (returning instanceof Plan.Project(Plan.Given(int term), Projector projector)) {
+                // Projecting at once keeps only the returned fields in memory.
+                Row current = scope.rows[term];
+                scope.rows[term] = image;
+                ResultRow row = projector.project(scope);
+                scope.rows[term] = current;
+                reserve(row.document() == null ? Sizes.of(row.value()) : image.memoryBytes());
+                rows.add(row);
+            } else {
+                reserve(image.memoryBytes());
+                aggregated.add(image);
+            }
         }
-        List<ResultRow> rows = new ArrayList<>();
-        if (returning != null) {
-            scope.given = images;
-            try (Cursor answers = new Cursors(target.source(), scope, text, new Profiler(null)).open(returning)) {
-                while (answers.next()) {
-                    if (scope.output != null) {
-                        rows.add(scope.output);
+
+        private void reserve(long bytes) {
+            scope.memory().grow(bytes, "RETURNING", "narrow the WHERE clause");
+        }
+
+        Result result() {
+            if (returning != null) {
+                scope.given = aggregated;
+                try (Cursor answers = new Cursors(target.source(), scope, text, new Profiler(null)).open(returning)) {
+                    while (answers.next()) {
+                        if (scope.output != null) {
+                            rows.add(scope.output);
+                        }
                     }
                 }
             }
+            ResultRow told = profileRow(program, target.source(), rows.size());
+            if (told != null) {
+                rows.add(told);
+            }
+            scope.releaseMemory();
+            return new FinishedResult(kind, rows, ids, scope.warnings());
         }
-        ResultRow told = profileRow(program, target.source(), rows.size());
-        if (told != null) {
-            rows.add(told);
-        }
-        scope.releaseMemory();
-        return new FinishedResult(kind, rows, ids, scope.warnings());
     }
 
     /** How a value is shown in a message. */

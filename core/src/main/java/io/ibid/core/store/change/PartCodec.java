@@ -16,12 +16,17 @@ public final class PartCodec {
 
     private PartCodec() {}
 
-    static void write(ByteWriter out, Batch.Operation operation) {
-        switch (operation) {
-            case Batch.Put put -> out.u8(PUT).blob(put.key()).blob(put.value());
-            case Batch.Remove remove -> out.u8(REMOVE).blob(remove.key());
-            case Batch.RemoveOnce remove -> out.u8(REMOVE_ONCE).blob(remove.key());
+    /** Encodes the operations, and takes them out of the batch so that their memory is free. */
+    static byte[] write(Batch part) {
+        ByteWriter out = new ByteWriter(Math.toIntExact(part.weight()));
+        for (Batch.Operation operation : part.take()) {
+            switch (operation) {
+                case Batch.Put put -> out.u8(PUT).blob(put.key()).blob(put.value());
+                case Batch.Remove remove -> out.u8(REMOVE).blob(remove.key());
+                case Batch.RemoveOnce remove -> out.u8(REMOVE_ONCE).blob(remove.key());
+            }
         }
+        return out.toByteArray();
     }
 
     /** @throws MalformedException when {@link #write} did not write them */

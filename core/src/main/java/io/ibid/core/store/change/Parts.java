@@ -8,8 +8,9 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
-import io.ibid.core.value.ByteWriter;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +29,17 @@ public final class Parts {
 
     private final Storage storage;
     private final long commit;
-    private final long bytesMax;
+    private final WriteMemory memory;
     private int parts;
 
     /**
      * @param commit the commit that the change makes
-     * @param bytesMax up to which size of its batch a change is written at once
+     * @param memory bounds the batch of a change that is written at once, and each batch of parts
      */
-    public Parts(Storage storage, long commit, long bytesMax) {
+    public Parts(Storage storage, long commit, WriteMemory memory) {
         this.storage = storage;
         this.commit = commit;
-        this.bytesMax = bytesMax;
+        this.memory = memory;
     }
 
     /** Whether the change fits into one batch, as far as is known. */
@@ -49,34 +50,33 @@ public final class Parts {
     /** Puts down what the batch holds, if that is much; it is empty then. */
     void relieve(Batch batch) {
         StoreThreshold threshold = isEmpty() ? StoreThreshold.WHOLE_COMMIT_BYTES : StoreThreshold.PART_BATCH_BYTES;
-        if (threshold.isExceededBy(batch.weight()) || batch.weight() > bytesMax) {
+        if (threshold.isExceededBy(batch.weight()) || !memory.holds(batch.weight())) {
             putDown(batch);
         }
     }
 
-    private static boolean isFull(Batch batch, long bytesMax) {
-        return StoreThreshold.PART_BATCH_BYTES.isReachedBy(batch.weight()) || batch.weight() >= bytesMax;
+    private boolean isFull(Batch batch) {
+        return StoreThreshold.PART_BATCH_BYTES.isReachedBy(batch.weight()) || !memory.holds(batch.weight());
     }
 
+    private static boolean fillsPart(Batch batch) {
+        return StoreThreshold.COMMIT_PART_BYTES.isReachedBy(batch.weight());
+    }
+
+    /** Drops each operation once it is in a part, so that the batch is not in memory twice. */
     private void putDown(Batch batch) {
-        Batch pieces = new Batch();
-        ByteWriter piece = new ByteWriter(1024);
-        for (Batch.Operation operation : batch.take()) {
-            PartCodec.write(piece, operation);
-            if (StoreThreshold.COMMIT_PART_BYTES.isReachedBy(piece.size()) || piece.size() >= bytesMax) {
-                pieces.put(Keys.part(commit, parts++), piece.toByteArray());
-                piece.clear();
+        ArrayDeque<Batch.Operation> operations = new ArrayDeque<>(batch.take());
+        Batch staged = new Batch();
+        Batch part = new Batch();
+        while (!operations.isEmpty()) {
+            part.add(operations.remove());
+            if (fillsPart(part) || isFull(part) || operations.isEmpty()) {
+                staged.put(Keys.part(commit, parts++), PartCodec.write(part));
+                if (isFull(staged) || operations.isEmpty()) {
+                    storage.write(staged);
+                    staged = new Batch();
+                }
             }
-            if (isFull(pieces, bytesMax)) {
-                storage.write(pieces);
-                pieces = new Batch();
-            }
-        }
-        if (piece.size() > 0) {
-            pieces.put(Keys.part(commit, parts++), piece.toByteArray());
-        }
-        if (!pieces.isEmpty()) {
-            storage.write(pieces);
         }
     }
 
@@ -87,7 +87,7 @@ public final class Parts {
         begin.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
         storage.write(begin);
         storage.sync();
-        goOn(storage, bytesMax);
+        goOn(storage, this::isFull);
     }
 
     /** Nothing comes of the change: removes what was put down. */
@@ -111,7 +111,8 @@ public final class Parts {
             }
         }
         if (isUnderWay) {
-            goOn(storage, StoreThreshold.COMMIT_PART_BYTES.value());
+            // One part at a time: this needs no more memory than the process that made the parts.
+            goOn(storage, Parts::fillsPart);
         } else {
             clear(storage);
         }
@@ -129,7 +130,7 @@ public final class Parts {
     }
 
     /** Writes the parts that are left to their tables. They were put before the snapshot, and nobody else writes. */
-    private static void goOn(Storage storage, long bytesMax) {
+    private static void goOn(Storage storage, Predicate<Batch> isFull) {
         try (Snapshot snapshot = storage.snapshot();
                 Cursor cursor = scan(snapshot)) {
             Metadata.Applying applying = Metadata.applying(snapshot);
@@ -142,7 +143,7 @@ public final class Parts {
                 Corruption.check(cursor.next() && Arrays.equals(cursor.key(), key), key, missing(applying));
                 Corruption.read(key, () -> PartCodec.read(cursor.value())).forEach(batch::add);
                 batch.removeOnce(key);
-                if (isFull(batch, bytesMax) && number + 1 < applying.parts()) {
+                if (isFull.test(batch) && number + 1 < applying.parts()) {
                     batch.put(
                             Keys.meta(Keys.APPLYING),
                             new Metadata.Applying(applying.commit(), applying.parts(), number + 1).encode());
@@ -165,7 +166,7 @@ public final class Parts {
             Batch batch = new Batch();
             while (cursor.next()) {
                 batch.removeOnce(cursor.key());
-                if (StoreThreshold.COMMIT_PART_BYTES.isReachedBy(batch.weight())) {
+                if (fillsPart(batch)) {
                     storage.write(batch);
                     batch = new Batch();
                 }

@@ -21,8 +21,14 @@ final class Expected {
     private final Image image;
     private final Map<DocumentKey, Pending> found = new LinkedHashMap<>();
 
-    Expected(Image image) {
+    private final long documentsMax;
+
+    /** @param spill its bound on memory also bounds what is looked up together; null for none */
+    Expected(Image image, WriteSettings settings, @Nullable Spill spill) {
         this.image = image;
+        // The size of a record is unknown until it is read, so each is taken to be as large as a document may be.
+        long documentBytes = Math.max(settings.hardBytesMax(), WriteSettings.STANDARD.hardBytesMax());
+        this.documentsMax = spill == null ? Long.MAX_VALUE : 2 * spill.keptBytesMax() / documentBytes;
     }
 
     /** Looks up what is about to be inserted. Ids that are no short texts are left to {@link #take}, as is whatever is wrong with them. */
@@ -31,7 +37,9 @@ final class Expected {
         int number = image.collection(collection);
         List<DocumentKey> keys = new ArrayList<>(documents.size());
         for (Value document : documents) {
-            if (document instanceof Value.Struct fields && DocumentId.isShortText(fields.get(DocumentRow.ID))) {
+            if (keys.size() < documentsMax
+                    && document instanceof Value.Struct fields
+                    && DocumentId.isShortText(fields.get(DocumentRow.ID))) {
                 keys.add(new DocumentKey(collection, DocumentId.of(fields.get(DocumentRow.ID))));
             }
         }

@@ -29,8 +29,8 @@ final class Pending {
     /** The savepoint since which its earlier state need not be noted again. */
     int savepoint;
 
-    /** Whether the transaction has put an earlier state of it on disk. */
-    boolean isSpilled;
+    /** Whether the transaction has flushed an earlier state of it. */
+    boolean wasFlushed;
 
     private Change.@Nullable Evict evicted;
     private @Nullable Dot dot;
@@ -51,8 +51,9 @@ final class Pending {
                 key, collection == 0 ? null : image.record(collection, key), image.eviction(collection, key.id()));
     }
 
-    /** Takes over a state that was put on disk. */
+    /** Takes over a state that was flushed. */
     void restore(int since, Change.@Nullable Evict how, @Nullable Dot event, @Nullable Encoded now, boolean isNew) {
+        wasFlushed = true;
         savepoint = since;
         evicted = how;
         dot = event;
@@ -64,7 +65,7 @@ final class Pending {
     Pending copy() {
         Pending copy = new Pending(key, base, eviction);
         copy.savepoint = savepoint;
-        copy.isSpilled = isSpilled;
+        copy.wasFlushed = wasFlushed;
         copy.evicted = evicted;
         copy.dot = dot;
         copy.encoded = encoded;
@@ -130,6 +131,10 @@ final class Pending {
     @Nullable
     Encoded encoded() {
         return encoded;
+    }
+
+    int encodedBytes() {
+        return encoded == null ? 0 : encoded.body().length;
     }
 
     /** The document as readers inside the transaction find it; null for nothing. */

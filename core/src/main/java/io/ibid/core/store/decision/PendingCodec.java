@@ -7,10 +7,12 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
-/** A {@link Pending} as bytes, for {@link Spill}: all but what the store has of the document, which is looked up again. Stateless. */
+/** A {@link Pending} as bytes, for a {@link PendingStorage}: all but what the store has of the document, which is looked up again. Stateless. */
 final class PendingCodec {
 
     private static final int CHANGED = 1;
@@ -24,21 +26,22 @@ final class PendingCodec {
         Change.Evict evicted = pending.evicted();
         Dot dot = pending.dot();
         Encoded encoded = pending.encoded();
-        ByteWriter out = new ByteWriter(encoded == null ? 64 : encoded.body().length + 64);
+        ByteWriter out = new ByteWriter(pending.encodedBytes() + 80);
         out.u8((pending.isChanged() ? CHANGED : 0)
                 | (evicted == null ? 0 : EVICTED)
                 | (dot == null ? 0 : DOT)
                 | (encoded == null ? 0 : ENCODED));
+        if (encoded != null) {
+            out.u8(encoded.flags()).varint(encoded.valueBytes()).varint(encoded.removals());
+            out.varint(encoded.greatestActor()).varint(encoded.tombstoneHour()).u8(encoded.mayHaveTokens() ? 1 : 0);
+            out.blob(encoded.body());
+        }
         out.varint(pending.savepoint);
         if (evicted != null) {
             out.blob(evicted.stub().write(new ByteWriter()).toByteArray());
         }
         if (dot != null) {
             out.fixed64(dot.hlc()).bytes(dot.actor().bytes());
-        }
-        if (encoded != null) {
-            out.u8(encoded.flags()).varint(encoded.valueBytes()).varint(encoded.removals());
-            out.varint(encoded.greatestActor()).varint(encoded.tombstoneHour()).blob(encoded.body());
         }
         return out.toByteArray();
     }
@@ -47,15 +50,21 @@ final class PendingCodec {
     static Pending decode(Image image, DocumentKey key, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int flags = in.u8();
+        Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         int savepoint = in.varint(Integer.MAX_VALUE);
         Change.Evict evicted =
                 (flags & EVICTED) == 0 ? null : new Change.Evict(key, Stub.read(new ByteReader(in.blob())));
         Dot dot = (flags & DOT) == 0 ? null : new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
-        Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         in.expectEnd();
         Pending pending = Pending.load(image, key);
         pending.restore(savepoint, evicted, dot, encoded, (flags & CHANGED) != 0);
         return pending;
+    }
+
+    /** What {@link Pending#record} would return, without reading the stored record where that is not needed. */
+    static @Nullable Record record(Image image, DocumentKey key, byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        return (in.u8() & ENCODED) == 0 ? decode(image, key, bytes).record(image) : image.pending(key, encoded(in));
     }
 
     private static Encoded encoded(ByteReader in) {
@@ -64,6 +73,7 @@ final class PendingCodec {
         int removals = in.varint(Integer.MAX_VALUE);
         int greatestActor = in.varint(Integer.MAX_VALUE);
         int tombstoneHour = in.varint(Integer.MAX_VALUE);
-        return new Encoded(flags, in.blob(), valueBytes, removals, greatestActor, tombstoneHour, true);
+        boolean mayHaveTokens = in.u8() != 0;
+        return new Encoded(flags, in.blob(), valueBytes, removals, greatestActor, tombstoneHour, mayHaveTokens);
     }
 }

@@ -1,70 +1,163 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.index.EntryFormat;
+import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Found;
+import io.ibid.core.store.read.FoundRows;
+import io.ibid.core.store.read.MergedRows;
+import io.ibid.core.store.read.StandingRows;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that a transaction has written as an index will have them, at one moment. A join asks for them once per row, so they are
- * kept until the transaction writes again.
- *
- * @param written the ids of all of them, of those that are gone or left out of the index too
- * @param sorted by the whole keys of their entries
+ * The entries that a transaction's documents have in one index under one typing. Each is stored under its whole key, and holds the key of
+ * its document. Confined like its transaction.
  */
-record PendingEntries(SortedSet<DocumentId> written, TreeMap<byte[], Found> sorted) {
+final class PendingEntries implements PendingTable.View {
 
-    /** What a transaction has at the moment; confined like it. */
-    static final class Kept {
-        private final Transaction transaction;
-        private final Map<Asked, PendingEntries> kept = new LinkedHashMap<>();
+    private final Image image;
+    private final PendingStorage storage;
+    private final int number;
+    private final EntryFormat format;
+    private final Typing typing;
+    private final boolean hideHusks;
 
-        Kept(Transaction transaction) {
-            this.transaction = transaction;
+    /** @param number unique among the entry views of the transaction */
+    PendingEntries(
+            Image image, PendingStorage storage, int number, IndexShape index, Typing typing, boolean hideHusks) {
+        this.image = image;
+        this.storage = storage;
+        this.number = number;
+        this.format = image.indexes().finished(index).format();
+        this.typing = typing;
+        this.hideHusks = hideHusks;
+    }
+
+    @Override
+    public String collection() {
+        return format.shape().collection();
+    }
+
+    @Override
+    public void replace(@Nullable Pending before, @Nullable Pending after) {
+        byte[] removed = entry(before);
+        byte[] added = entry(after);
+        if (Arrays.equals(removed, added)) {
+            return;
         }
-
-        private record Asked(IndexShape index, Typing typing) {}
-
-        PendingEntries of(IndexShape index, Typing typing) {
-            return kept.computeIfAbsent(
-                    new Asked(index, typing), asked -> PendingEntries.of(transaction, asked.index, asked.typing));
+        if (removed != null) {
+            storage.remove(removed);
         }
-
-        /** The transaction writes. */
-        void forget() {
-            if (!kept.isEmpty()) {
-                kept.clear();
-            }
+        if (after != null && added != null) {
+            storage.put(added, storage.key(after.key));
         }
     }
 
-    private static PendingEntries of(Transaction transaction, IndexShape index, Typing typing) {
-        EntryFormat format = transaction.image().indexes().finished(index).format();
-        boolean hideHusks = transaction.settings().reading().hideHusks();
-        TreeSet<DocumentId> written = new TreeSet<>();
-        TreeMap<byte[], Found> sorted = new TreeMap<>(Arrays::compareUnsigned);
-        try (PendingWalk walk = transaction.pendings(index.collection(), false)) {
-            for (PendingWalk.Written one = walk.next(); one != null; one = walk.next()) {
-                written.add(one.key().id());
-                Record record = one.record();
-                if (record == null || !record.isVisible(hideHusks)) {
-                    continue;
-                }
-                Found found = Found.of(format, record, typing);
-                if (index.includeMissing() || !(found.values().getFirst() instanceof Value.Missing)) {
-                    sorted.put(found.wholeKey(), found);
+    /** The key of the document's entry; null when it has none. */
+    private byte @Nullable [] entry(@Nullable Pending pending) {
+        Record record = pending == null ? null : pending.record(image);
+        if (record == null || !record.isVisible(hideHusks)) {
+            return null;
+        }
+        Found found = Found.of(format, record, typing);
+        boolean isLeftOut = !format.shape().includeMissing() && found.values().getFirst() instanceof Value.Missing;
+        return isLeftOut ? null : storage.entry(number, found.wholeKey());
+    }
+
+    /** A span of the index as the transaction sees it now: these entries, and the stored ones of the documents that it has not written. */
+    FoundRows mergedWith(FoundRows stored, Span span, boolean reverse) {
+        SpanRange range = format.range(span);
+        byte[] from = storage.entry(number, range.wholeFrom());
+        byte[] to = range.isEmpty() ? from : storage.entry(number, range.wholeTo());
+        Snapshot snapshot = storage.snapshot();
+        Cursor entries = snapshot.scan(from, to, reverse);
+        return new MergedRows(new Unwritten(stored, snapshot), new Written(entries, snapshot), reverse);
+    }
+
+    /** The documents of the entries. Owns the snapshot. */
+    private final class Written extends StandingRows {
+        private final Cursor entries;
+        private final Snapshot snapshot;
+
+        Written(Cursor entries, Snapshot snapshot) {
+            this.entries = entries;
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public boolean next() {
+            if (!entries.next()) {
+                return false;
+            }
+            byte[] key = entries.value();
+            Record record =
+                    PendingCodec.record(image, storage.document(key), Objects.requireNonNull(snapshot.get(key)));
+            standOn(Found.of(format, Objects.requireNonNull(record), typing));
+            return true;
+        }
+
+        @Override
+        public void close() {
+            entries.close();
+            snapshot.close();
+        }
+    }
+
+    /** The stored rows, without the documents that the transaction has written. */
+    private final class Unwritten implements FoundRows {
+        private final FoundRows stored;
+        private final Snapshot written;
+
+        Unwritten(FoundRows stored, Snapshot written) {
+            this.stored = stored;
+            this.written = written;
+        }
+
+        @Override
+        public boolean next() {
+            while (stored.next()) {
+                if (written.get(storage.key(new DocumentKey(collection(), stored.id()))) == null) {
+                    return true;
                 }
             }
+            return false;
         }
-        return new PendingEntries(written, sorted);
+
+        @Override
+        public byte[] wholeKey() {
+            return stored.wholeKey();
+        }
+
+        @Override
+        public Value key(int i) {
+            return stored.key(i);
+        }
+
+        @Override
+        public DocumentId id() {
+            return stored.id();
+        }
+
+        @Override
+        public Row row() {
+            return stored.row();
+        }
+
+        @Override
+        public void close() {
+            stored.close();
+        }
     }
 }

@@ -1,31 +1,63 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.storage.Batch;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that a transaction has written: the first ones in memory, and when that becomes too much all of them on disk, from where
- * they come back when a statement asks for them. What is in memory counts. Confined like its transaction.
+ * The documents that a transaction has written. Confined like its transaction.
+ *
+ * <p><b>Two levels.</b> A write only changes an object in a hash map, and most transactions need no more. The map is flushed to a {@link
+ * PendingStorage} when it grows too large, and before a scan, which needs an order and a snapshot. A flush costs as much as was written
+ * since the last one, and also brings the {@linkplain View views} up to date. So no statement pays for all statements before it.
+ *
+ * <p><b>Undo.</b> The first write of a document after a savepoint records its earlier state. These records are flushed with the documents,
+ * and dropped at the next savepoint.
  */
 final class PendingTable {
 
+    /** About what a document takes in the map, besides its records. */
     private static final int ENTRY_BYTES = 400;
+
+    /** The undo record of a document that the transaction had not touched. */
+    private static final byte[] UNTOUCHED = {};
+
+    /** Something that is derived from the flushed documents of one collection. */
+    interface View {
+        String collection();
+
+        /** One document has changed; null stands for a document that the transaction has not touched. */
+        void replace(@Nullable Pending before, @Nullable Pending after);
+    }
+
+    /** @param before null: the transaction had not touched the document */
+    private record Undo(DocumentKey key, @Nullable Pending before) {}
 
     private final Image image;
     private final @Nullable Spill spill;
     private final Map<DocumentKey, Pending> kept = new LinkedHashMap<>();
-    private long keptBytes;
-    private boolean isSpilled;
+    private final Set<String> collections = new LinkedHashSet<>();
+    private final List<Undo> undos = new ArrayList<>();
+    private final List<View> views = new ArrayList<>();
+    private @Nullable PendingStorage storage;
+    /** What the documents that are not on disk take as objects, with their stored records and undo records. */
+    private long memoryBytes;
+    /** The number of the last savepoint; 0 before the first, when no undo records are made. */
+    private int savepoint;
+
+    private long flushedUndos;
+    /** What has interrupted a write to the storage, and left its content unknown. */
+    private @Nullable Throwable failure;
 
     /** @param spill null: everything stays in memory */
     PendingTable(Image image, @Nullable Spill spill) {
@@ -33,105 +65,168 @@ final class PendingTable {
         this.spill = spill;
     }
 
-    /** What the transaction has of a document; null when it has not touched it. Not part of the table until it is {@link #note noted}. */
+    /** What the transaction has of a document; null when it has not touched it. Call {@link #note} before changing it. */
     @Nullable
     Pending get(DocumentKey key) {
         Pending known = kept.get(key);
-        if (known != null || !isSpilled) {
-            return known;
+        return known != null ? known : flushed(key);
+    }
+
+    private @Nullable Pending flushed(DocumentKey key) {
+        byte[] bytes = storage == null ? null : storage.get(storage.key(key));
+        return bytes == null ? null : PendingCodec.decode(image, key, bytes);
+    }
+
+    /** False when the transaction has certainly written nothing in the collection. */
+    boolean touches(String collection) {
+        return collections.contains(collection);
+    }
+
+    /** Makes the document part of the transaction, and records its state for the last savepoint. */
+    void note(Pending pending) {
+        boolean isUntouched = false;
+        if (kept.putIfAbsent(pending.key, pending) == null) {
+            collections.add(pending.key.collection());
+            memoryBytes += ENTRY_BYTES + (pending.base == null ? 0 : pending.base.sizeBytes()) + pending.encodedBytes();
+            isUntouched = !pending.wasFlushed;
         }
-        byte[] spilled = spill().get(Spill.key(key));
-        return spilled == null ? null : spilled(key, spilled);
-    }
-
-    /** A document as it was put on disk. */
-    Pending spilled(DocumentKey key, byte[] bytes) {
-        Pending pending = PendingCodec.decode(image, key, bytes);
-        pending.isSpilled = true;
-        return pending;
-    }
-
-    /** Makes the document part of the transaction; true when it was not before. */
-    boolean note(Pending pending) {
-        if (kept.putIfAbsent(pending.key, pending) != null) {
-            return false;
+        if (pending.savepoint < savepoint) {
+            undos.add(new Undo(pending.key, isUntouched ? null : pending.copy()));
+            pending.savepoint = savepoint;
         }
-        keptBytes += ENTRY_BYTES + (pending.base == null ? 0 : pending.base.sizeBytes());
-        return !pending.isSpilled;
     }
 
-    /** Takes a document back to how it was; null: the transaction had not touched it. */
-    void restore(DocumentKey key, @Nullable Pending before) {
-        if (before != null) {
-            kept.put(key, before);
+    /** A statement is done with a document, and has encoded so many bytes for it. */
+    void written(int bytes) {
+        memoryBytes += bytes;
+        if (spill != null && spill.isDue(memoryBytes)) {
+            update(() -> storage().moveToDisk());
+            flush();
+        }
+    }
+
+    // ---- savepoints
+
+    /** Sets a savepoint, which replaces the one before. */
+    void savepoint() {
+        requireIntact();
+        for (Undo undo : undos) {
+            memoryBytes -= undo.before == null ? 0 : undo.before.encodedBytes();
+        }
+        undos.clear();
+        if (flushedUndos > 0) {
+            PendingStorage table = storage();
+            update(() ->
+                    table.forEach(table.undos(savepoint), (key, undo) -> table.remove(table.undo(savepoint, key))));
+            flushedUndos = 0;
+        }
+        savepoint++;
+    }
+
+    /** Undoes the writes since the last savepoint. */
+    void rollback() {
+        if (failure != null || (undos.isEmpty() && flushedUndos == 0)) {
             return;
         }
-        kept.remove(key);
-        if (isSpilled) {
-            Batch batch = new Batch();
-            batch.remove(Spill.key(key));
-            spill().write(batch);
-        }
+        PendingStorage table = flush();
+        update(() -> table.forEach(
+                table.undos(savepoint),
+                (key, undo) -> store(key, undo.length == 0 ? null : PendingCodec.decode(image, key, undo))));
+        savepoint();
     }
 
-    /** A statement is done with a document, and has left so many bytes. */
-    void written(int bytes) {
-        keptBytes += bytes;
-        if (spill != null
-                && (keptBytes > spill.keptBytesMax() || StoreThreshold.PENDING_WRITE_BYTES.isExceededBy(keptBytes))) {
-            spillAll();
-        }
-    }
+    // ---- the storage
 
-    /** Puts everything on disk. */
-    void spillAll() {
-        if (!isSpilled) {
-            spill().clear();
-            isSpilled = true;
-        }
-        Batch batch = new Batch();
-        for (Pending pending : kept.values()) {
-            batch.put(Spill.key(pending.key), PendingCodec.encode(pending));
-            if (StoreThreshold.SPILL_BATCH_BYTES.isExceededBy(batch.weight())) {
-                spill().write(batch);
-                batch = new Batch();
+    /** Moves everything from the map to the storage, and returns that. */
+    PendingStorage flush() {
+        PendingStorage table = storage();
+        update(() -> {
+            for (Undo undo : undos) {
+                table.put(
+                        table.undo(savepoint, undo.key),
+                        undo.before == null ? UNTOUCHED : PendingCodec.encode(undo.before));
             }
+            flushedUndos += undos.size();
+            undos.clear();
+            kept.forEach(this::store);
+            kept.clear();
+        });
+        if (table.isOnDisk()) {
+            memoryBytes = 0;
         }
-        spill().write(batch);
-        kept.clear();
-        keptBytes = 0;
+        return table;
     }
 
-    Spill spill() {
-        if (spill == null) {
-            throw new AssertionError("a transaction that has nowhere to spill to");
+    /** Writes a document to the storage, or removes it from there. At most once per document in one {@link #update}. */
+    private void store(DocumentKey key, @Nullable Pending after) {
+        List<View> affected = views.stream()
+                .filter(view -> view.collection().equals(key.collection()))
+                .toList();
+        if (!affected.isEmpty()) {
+            Pending before = flushed(key);
+            affected.forEach(view -> view.replace(before, after));
         }
-        return spill;
+        PendingStorage table = storage();
+        if (after == null) {
+            table.remove(table.key(key));
+        } else {
+            table.put(table.key(key), PendingCodec.encode(after));
+        }
     }
 
-    boolean isSpilled() {
-        return isSpilled;
+    /** Fills the view with the documents written so far. Every later {@link #flush} keeps it up to date. */
+    <V extends View> V attach(V view) {
+        PendingStorage table = flush();
+        update(() -> table.forEach(
+                table.documents(view.collection()),
+                (key, bytes) -> view.replace(null, PendingCodec.decode(image, key, bytes))));
+        views.add(view);
+        return view;
     }
 
-    /** Those in memory, in the order in which they were touched first. */
+    private PendingStorage storage() {
+        PendingStorage table = storage;
+        if (table == null) {
+            table = new PendingStorage(spill);
+            storage = table;
+        }
+        return table;
+    }
+
+    /** Runs writes to the storage. If they fail halfway, the transaction can neither go on nor commit. */
+    private void update(Runnable writes) {
+        requireIntact();
+        try {
+            writes.run();
+            storage().flush();
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    private void requireIntact() {
+        if (failure != null) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "The transaction was rolled back because its writes could not be moved to temporary storage ("
+                            + failure.getMessage() + "); run it again",
+                    failure);
+        }
+    }
+
+    // ---- the end
+
+    /** Ends the writes. Returns the storage with all documents; null when nothing was ever flushed, and {@link #kept} has them. */
+    @Nullable
+    PendingStorage seal() {
+        views.clear();
+        undos.clear();
+        return storage == null ? null : flush();
+    }
+
+    /** The documents in the map, in the order in which they were first touched. */
     Collection<Pending> kept() {
         return Collections.unmodifiableCollection(kept.values());
-    }
-
-    /** Those of a collection in memory, in the order of their ids. */
-    List<Pending> kept(String collection) {
-        List<Pending> found = new ArrayList<>();
-        for (Pending pending : kept.values()) {
-            if (pending.key.collection().equals(collection)) {
-                found.add(pending);
-            }
-        }
-        found.sort(Comparator.comparing(pending -> pending.key));
-        return found;
-    }
-
-    /** All documents of a collection as they are now, in the order of their ids or backwards. To be closed. */
-    PendingWalk walk(String collection, boolean reverse) {
-        return new PendingWalk(this, image, collection, reverse);
     }
 }

@@ -24,32 +24,35 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a transaction has decided for its documents. Of one that was put on disk this walks over what is there, a few documents at a time,
- * so that it is never in memory as a whole; it may be walked until the next transaction begins. Holder of the writer turn.
- */
-final class SealedDocuments implements Iterable<Change.DocumentChange> {
+/** Turns the documents of a transaction that is over into changes. Holder of the writer turn. */
+final class SealedDocuments {
 
-    private final PendingTable pendings;
     private final Image image;
     private final RecordWriter writer;
     private final long hlc;
 
-    private SealedDocuments(PendingTable pendings, Image image, RecordWriter writer, long hlc) {
-        this.pendings = pendings;
+    private SealedDocuments(Image image, RecordWriter writer, long hlc) {
         this.image = image;
         this.writer = writer;
         this.hlc = hlc;
     }
 
-    /** @param hlc the time of the transaction */
+    /**
+     * The changes. Those of a transaction that has spilled are read from disk a few at a time, so that they are never in memory together;
+     * they can be iterated until the next change is written or the next transaction spills.
+     *
+     * @param hlc the time of the transaction
+     */
     static Iterable<Change.DocumentChange> of(PendingTable pendings, Image image, RecordWriter writer, long hlc) {
-        SealedDocuments sealed = new SealedDocuments(pendings, image, writer, hlc);
-        if (pendings.isSpilled()) {
-            pendings.spillAll();
-            return sealed;
+        SealedDocuments sealed = new SealedDocuments(image, writer, hlc);
+        PendingStorage storage = pendings.seal();
+        if (storage != null && storage.isOnDisk()) {
+            return () -> sealed.read(storage);
         }
         List<Change.DocumentChange> changes = new ArrayList<>(pendings.kept().size());
+        if (storage != null) {
+            sealed.read(storage).forEachRemaining(changes::add);
+        }
         for (Pending pending : pendings.kept()) {
             Change.DocumentChange change = sealed.change(pending);
             if (change != null) {
@@ -85,12 +88,11 @@ final class SealedDocuments implements Iterable<Change.DocumentChange> {
         return new Change.Write(pending.key, event, pending.evicted(), stub, edited);
     }
 
-    @Override
-    public Iterator<Change.DocumentChange> iterator() {
+    private Iterator<Change.DocumentChange> read(PendingStorage storage) {
         List<Change.DocumentChange> looked = new ArrayList<>();
         return new Iterator<>() {
             private int at;
-            private byte[] from = Spill.all();
+            private byte[] from = storage.documents();
             private boolean end;
 
             @Override
@@ -115,8 +117,8 @@ final class SealedDocuments implements Iterable<Change.DocumentChange> {
                 at = 0;
                 long bytes = 0;
                 byte[] last = from;
-                try (Snapshot snapshot = pendings.spill().open();
-                        Cursor cursor = snapshot.scan(from, Keys.after(Spill.all()), false)) {
+                try (Snapshot snapshot = storage.snapshot();
+                        Cursor cursor = snapshot.scan(from, Keys.after(storage.documents()), false)) {
                     while (!StoreThreshold.SPILL_READ_DOCUMENTS.isReachedBy(looked.size())
                             && !StoreThreshold.SPILL_READ_BYTES.isReachedBy(bytes)
                             && !end) {
@@ -124,7 +126,7 @@ final class SealedDocuments implements Iterable<Change.DocumentChange> {
                         if (!end) {
                             last = cursor.key();
                             byte[] value = cursor.value();
-                            Pending pending = pendings.spilled(Spill.document(last), value);
+                            Pending pending = PendingCodec.decode(image, storage.document(last), value);
                             bytes += value.length + (pending.base == null ? 0 : pending.base.sizeBytes());
                             Change.DocumentChange change = change(pending);
                             if (change != null) {

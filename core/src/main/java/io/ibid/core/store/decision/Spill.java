@@ -4,63 +4,56 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.record.Corruption;
-import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.change.WriteMemory;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.DocumentId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the transaction that holds the writer turn puts what it has written when memory becomes scarce: a table of the scratch storage, in
- * the order of collection and id. What a transaction leaves there is void once it is over. Holder of the writer turn.
+ * The table of the scratch storage into which a transaction moves its writes when they outgrow memory. One transaction uses it at a time,
+ * and what that leaves behind is void once it is over. Holder of the writer turn.
  */
 public final class Spill implements AutoCloseable {
 
     private static final byte TABLE = 'W';
 
     private final Storage scratch;
-    private final long keptBytesMax;
+    private final WriteMemory memory;
     private @Nullable Snapshot snapshot;
-    private boolean isUsed;
+    private long transactions;
+    /** The prefix of the keys in the table; null when it is empty. */
+    private byte @Nullable [] usedPrefix;
 
-    /** @param keptBytesMax how much of a transaction stays in memory */
-    public Spill(Storage scratch, long keptBytesMax) {
+    /** @param memory how much of a transaction stays in memory */
+    public Spill(Storage scratch, WriteMemory memory) {
         this.scratch = scratch;
-        this.keptBytesMax = keptBytesMax;
+        this.memory = memory;
     }
 
     long keptBytesMax() {
-        return keptBytesMax;
+        return memory.bytesMax();
     }
 
-    static byte[] key(DocumentKey key) {
-        byte[] id = key.id().orderedKey();
-        return start(key.collection(), id.length).bytes(id).toByteArray();
+    /** Whether a transaction may not keep this much in memory. */
+    boolean isDue(long bytes) {
+        return StoreThreshold.PENDING_WRITE_BYTES.isExceededBy(bytes) || !memory.holds(bytes);
     }
 
-    /** What all keys of the collection's documents begin with. */
-    static byte[] documents(String collection) {
-        return start(collection, 0).toByteArray();
+    /** A key prefix for one transaction, so that its scans do not step over the deletion markers of earlier ones. */
+    byte[] newPrefix() {
+        return new ByteWriter(9).u8(TABLE).fixed64(transactions++).toByteArray();
     }
 
-    private static ByteWriter start(String collection, int more) {
-        return new ByteWriter(collection.length() + more + 8).u8(TABLE).text(collection);
-    }
-
-    /** The document that a key names. */
-    static DocumentKey document(byte[] key) {
-        return Corruption.read(key, () -> {
-            var in = Keys.reader(key);
-            return new DocumentKey(in.text(), DocumentId.readOrderedKey(in));
-        });
+    /** Empties the table for the transaction with this prefix. */
+    void begin(byte[] prefix) {
+        removeKeys();
+        usedPrefix = prefix;
     }
 
     void write(Batch batch) {
-        isUsed = true;
-        scratch.write(batch);
         closeSnapshot();
+        scratch.write(batch);
     }
 
     byte @Nullable [] get(byte[] key) {
@@ -72,34 +65,35 @@ public final class Spill implements AutoCloseable {
         return current.get(key);
     }
 
-    /** A view of its own, to be closed by the caller. */
+    /** A snapshot that the caller closes. */
     Snapshot open() {
         return scratch.snapshot();
     }
 
-    static byte[] all() {
-        return new byte[] {TABLE};
+    /** Releases the memory and the disk space of the last transaction. */
+    public void clear() {
+        memory.release();
+        removeKeys();
     }
 
-    /** The transaction is over. */
-    public void clear() {
-        if (!isUsed) {
+    private void removeKeys() {
+        byte[] prefix = usedPrefix;
+        if (prefix == null) {
             return;
         }
-        closeSnapshot();
         try (Snapshot left = scratch.snapshot();
-                Cursor cursor = left.scan(all(), Keys.after(all()), false)) {
+                Cursor cursor = left.scan(prefix, Keys.after(prefix), false)) {
             Batch batch = new Batch();
             while (cursor.next()) {
                 batch.remove(cursor.key());
                 if (StoreThreshold.SPILL_BATCH_BYTES.isExceededBy(batch.weight())) {
-                    scratch.write(batch);
+                    write(batch);
                     batch = new Batch();
                 }
             }
-            scratch.write(batch);
+            write(batch);
         }
-        isUsed = false;
+        usedPrefix = null;
     }
 
     private void closeSnapshot() {

@@ -15,7 +15,6 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.RefusedModification;
 import io.ibid.core.query.data.Source;
@@ -62,19 +61,15 @@ public final class Transaction implements Target {
     private final PendingTable pendings;
     private final Expected expected;
     private final List<SidePut> sidePuts = new ArrayList<>();
-    private final List<Undo> undos = new ArrayList<>();
     private List<Warning> warnings = new ArrayList<>();
-    private final PendingEntries.Kept pendingEntries = new PendingEntries.Kept(this);
-    private int savepoint;
+    private @Nullable Source source;
+    private int sidePutsAtSavepoint;
     private final Actor actor;
     /** The store's epoch after this transaction. */
     private long nextEpoch;
 
     private long hlc;
     private boolean sealed;
-
-    /** The state of a document before a savepoint's statement; null: the transaction had not touched it. */
-    private record Undo(DocumentKey key, @Nullable Pending before) {}
 
     Transaction(Head head, WriteSettings settings) {
         this.head = head;
@@ -83,31 +78,30 @@ public final class Transaction implements Target {
         this.settings = settings;
         this.writer = new RecordWriter(image.names(), image.ablation());
         this.pendings = new PendingTable(image, head.spill());
-        this.expected = new Expected(image);
+        this.expected = new Expected(image, settings, head.spill());
         this.nextEpoch = image.identity().epoch();
         this.actor = head.actor(nextEpoch);
     }
 
     @Override
     public Source source() {
-        return new TransactionSource(this, head.source(settings.reading()));
-    }
-
-    /** The moment before a statement. */
-    public Savepoint savepoint() {
-        savepoint++;
-        return new Savepoint(undos.size(), sidePuts.size());
-    }
-
-    /** Undoes what was written since; the savepoint can be used again. */
-    public void rollback(Savepoint to) {
-        pendingEntries.forget();
-        while (undos.size() > to.undos) {
-            Undo undo = undos.removeLast();
-            pendings.restore(undo.key, undo.before);
+        if (source == null) {
+            source = new TransactionSource(image, settings.reading(), pendings, head.source(settings.reading()));
         }
-        sidePuts.subList(to.sidePuts, sidePuts.size()).clear();
-        savepoint++;
+        return source;
+    }
+
+    /** Marks the moment before a statement. The writes before it can no longer be undone separately. */
+    public void savepoint() {
+        pendings.savepoint();
+        sidePutsAtSavepoint = sidePuts.size();
+    }
+
+    /** Undoes what was written since the last {@link #savepoint}. */
+    public void rollbackToSavepoint() {
+        pendings.rollback();
+        sidePuts.subList(sidePutsAtSavepoint, sidePuts.size()).clear();
+        warnings.clear();
     }
 
     /** Writes a value in the batch of this transaction. */
@@ -191,13 +185,13 @@ public final class Transaction implements Target {
         InitialContent content = new InitialContent();
         fields.insert(content, document);
         // The event is everybody's and exempt from the rule of no amnesia, so it is no reason for a new actor.
-        note(pending);
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), actor);
         Document target = pending.document(image);
         Edit edit = target.edit(dot, pending.before(), image.ablation());
         if (!edit.initial(pending.key.collection(), pending.key.id(), content)) {
             return false;
         }
+        note(pending);
         written(pending, target, "Insert");
         return true;
     }
@@ -295,29 +289,6 @@ public final class Transaction implements Target {
         return settings.reading().hideHusks();
     }
 
-    Image image() {
-        return image;
-    }
-
-    WriteSettings settings() {
-        return settings;
-    }
-
-    @Nullable
-    Pending pending(DocumentKey key) {
-        return pendings.get(key);
-    }
-
-    /** The documents of a collection that the transaction has touched, as an index will have them. */
-    PendingEntries pendingEntries(IndexShape index, Typing typing) {
-        return pendingEntries.of(index, typing);
-    }
-
-    /** The documents of a collection that the transaction has touched, in the order of their ids or backwards. To be closed. */
-    PendingWalk pendings(String collection, boolean reverse) {
-        return pendings.walk(collection, reverse);
-    }
-
     private Pending load(DocumentKey key) {
         Pending known = pendings.get(key);
         return known == null ? expected.take(key) : known;
@@ -328,12 +299,7 @@ public final class Transaction implements Target {
         if (sealed) {
             throw new AssertionError("the transaction is sealed");
         }
-        pendingEntries.forget();
-        boolean isNew = pendings.note(pending);
-        if (savepoint > 0 && (isNew || pending.savepoint < savepoint)) {
-            undos.add(new Undo(pending.key, isNew ? null : pending.copy()));
-            pending.savepoint = savepoint;
-        }
+        pendings.note(pending);
     }
 
     private Edit edit(Pending pending, Document document) {

@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.index.EntryFormat;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -9,44 +8,51 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.DocumentScan;
-import io.ibid.core.store.read.FoundRows;
 import io.ibid.core.store.read.IdRange;
+import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SnapshotSource;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the statements of a transaction read: the head, with the transaction's own writes. Turn holder. */
 final class TransactionSource implements Source {
 
-    private final Transaction transaction;
-    private final SnapshotSource base;
+    private record TypedIndex(IndexShape index, Typing typing) {}
 
-    TransactionSource(Transaction transaction, SnapshotSource base) {
-        this.transaction = transaction;
+    private final Image image;
+    private final ReadSettings settings;
+    private final PendingTable pendings;
+    private final SnapshotSource base;
+    private final Map<TypedIndex, PendingEntries> entries = new LinkedHashMap<>();
+    private final Map<String, PendingCount> counts = new LinkedHashMap<>();
+
+    TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
+        this.image = image;
+        this.settings = settings;
+        this.pendings = pendings;
         this.base = base;
     }
 
     private boolean hideHusks() {
-        return transaction.settings().reading().hideHusks();
+        return settings.hideHusks();
     }
 
     @Override
     public Rows scan(String collection, Span ids, boolean reverse, Typing typing) {
         IdRange range = base.range(collection, ids);
-        PendingWalk written = transaction.pendings(collection, reverse);
-        DocumentScan stored = new DocumentScan(
-                base.snapshot(),
-                collection,
-                range,
-                reverse,
-                transaction.settings().reading(),
-                typing);
-        return written.isOver() ? stored : new Merged(stored, written, range, reverse, typing);
+        PendingStorage written = pendings.touches(collection) && !range.isEmpty() ? pendings.flush() : null;
+        DocumentScan stored = new DocumentScan(base.snapshot(), collection, range, reverse, settings, typing);
+        return written == null
+                ? stored
+                : new Merged(stored, new PendingWalk(written, image, collection, range, reverse), reverse, typing);
     }
 
     @Override
@@ -56,28 +62,23 @@ final class TransactionSource implements Source {
 
     @Override
     public @Nullable Row find(String collection, DocumentId id, Typing typing) {
-        Pending pending = transaction.pending(new DocumentKey(collection, id));
+        Pending pending = pendings.get(new DocumentKey(collection, id));
         if (pending == null) {
             return base.find(collection, id, typing);
         }
-        Record record = pending.record(transaction.image());
+        Record record = pending.record(image);
         return record == null || !record.isVisible(hideHusks()) ? null : record.row(typing);
     }
 
     @Override
     public long count(String collection) {
-        long count = base.count(collection);
-        try (PendingWalk written = transaction.pendings(collection, false)) {
-            for (PendingWalk.Written one = written.next(); one != null; one = written.next()) {
-                count -= isVisible(one.base()) ? 1 : 0;
-                count += isVisible(one.record()) ? 1 : 0;
-            }
+        if (!pendings.touches(collection)) {
+            return base.count(collection);
         }
-        return count;
-    }
-
-    private boolean isVisible(@Nullable Record record) {
-        return record != null && record.isVisible(hideHusks());
+        pendings.flush();
+        PendingCount written =
+                counts.computeIfAbsent(collection, name -> pendings.attach(new PendingCount(image, name, hideHusks())));
+        return base.count(collection) + written.difference();
     }
 
     @Override
@@ -87,13 +88,15 @@ final class TransactionSource implements Source {
 
     @Override
     public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing) {
-        FoundRows stored = base.found(index, span, reverse, typing);
-        PendingEntries pendings = transaction.pendingEntries(index, typing);
-        if (pendings.written().isEmpty()) {
-            return stored;
+        if (!pendings.touches(index.collection())) {
+            return base.found(index, span, reverse, typing);
         }
-        EntryFormat format = transaction.image().indexes().finished(index).format();
-        return PendingRows.merged(stored, pendings, format.range(span), reverse);
+        PendingStorage storage = pendings.flush();
+        PendingEntries written = entries.computeIfAbsent(
+                new TypedIndex(index, typing),
+                unused -> pendings.attach(
+                        new PendingEntries(image, storage, entries.size(), index, typing, hideHusks())));
+        return written.mergedWith(base.found(index, span, reverse, typing), span, reverse);
     }
 
     @Override
@@ -115,28 +118,18 @@ final class TransactionSource implements Source {
     private final class Merged implements Rows {
         private final DocumentScan stored;
         private final PendingWalk written;
-        private final IdRange range;
         private final boolean reverse;
         private final Typing typing;
         private @Nullable Record nextStored;
         private PendingWalk.@Nullable Written nextWritten;
 
-        private Merged(DocumentScan stored, PendingWalk written, IdRange range, boolean reverse, Typing typing) {
+        private Merged(DocumentScan stored, PendingWalk written, boolean reverse, Typing typing) {
             this.stored = stored;
             this.written = written;
-            this.range = range;
             this.reverse = reverse;
             this.typing = typing;
             this.nextStored = stored.nextRecord();
-            this.nextWritten = nextInRange();
-        }
-
-        private PendingWalk.@Nullable Written nextInRange() {
-            PendingWalk.Written next = written.next();
-            while (next != null && !range.contains(next.key().id())) {
-                next = written.next();
-            }
-            return next;
+            this.nextWritten = written.next();
         }
 
         @Override
@@ -153,7 +146,7 @@ final class TransactionSource implements Source {
                     nextStored = stored.nextRecord();
                 }
                 if (order >= 0) {
-                    nextWritten = nextInRange();
+                    nextWritten = written.next();
                 }
                 if (record != null && record.isVisible(hideHusks())) {
                     return record.row(typing);

@@ -15,6 +15,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.SeenKeys;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,7 +91,9 @@ final class UnitDecision {
 
     /** Decides on the first delta of each document, and notes the others. */
     private void walk(IncomingUnit.Deltas deltas) {
-        SeenKeys seen = new SeenKeys(earlier -> deltas.again(earlier).key());
+        SeenKeys<DocumentKey> seen = new SeenKeys<>(
+                earlier -> deltas.again(earlier).key(),
+                key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
         int position = 0;
         for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
             Refusals.Reason refusal = refusal(staged);

@@ -3,7 +3,6 @@ package io.ibid.core.store.read;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.OrderedKey;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
@@ -62,13 +61,24 @@ public final class IdRange {
         return idAt;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return Arrays.compareUnsigned(from, to) >= 0;
     }
 
-    public boolean contains(DocumentId id) {
-        byte[] key = id.orderedKey();
-        return Arrays.compareUnsigned(from, idAt, from.length, key, 0, key.length) <= 0
-                && (to.length <= idAt || Arrays.compareUnsigned(key, 0, key.length, to, idAt, to.length) < 0);
+    /** The least key of the range in a table whose keys are this prefix and an ordered id. */
+    public byte[] from(byte[] prefix) {
+        return withPrefix(prefix, from);
+    }
+
+    /** The least key behind the range in such a table. */
+    public byte[] to(byte[] prefix) {
+        return to.length <= idAt ? Keys.after(prefix) : withPrefix(prefix, to);
+    }
+
+    private byte[] withPrefix(byte[] prefix, byte[] key) {
+        return new ByteWriter(prefix.length + key.length)
+                .bytes(prefix)
+                .bytes(Arrays.copyOfRange(key, idAt, key.length))
+                .toByteArray();
     }
 }

@@ -8,6 +8,7 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -79,7 +80,7 @@ public final class RecordWriter {
         int valueBytes = body.size();
         tail.plain(document, Arrivals.PENDING);
         int flags = RecordFlags.EXISTS | (own > 0 ? RecordFlags.FIELDS : 0) | (isTyped ? RecordFlags.TYPED : 0);
-        return new Encoded(flags, body.toByteArray(), valueBytes, 0, tail.greatestActor(), 0, false);
+        return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, false);
     }
 
     /** Encodes a document as it becomes when this event overwrites some of its fields. */
@@ -89,7 +90,7 @@ public final class RecordWriter {
         int valueBytes = body.size();
         overwrite.writeTail(tail, event);
         return new Encoded(
-                overwrite.flags(), body.toByteArray(), valueBytes, 0, tail.greatestActor(), 0, overwrite.hasTokens());
+                overwrite.flags(), takeBody(), valueBytes, 0, tail.greatestActor(), 0, overwrite.hasTokens());
     }
 
     /** Writes a field as it is given; true when it is a map. */
@@ -158,7 +159,7 @@ public final class RecordWriter {
         map(slots, 1, slots.size(), 0);
         int valueBytes = body.size();
         tail.plain(document, commit);
-        return new Encoded(flags, body.toByteArray(), valueBytes, 0, tail.greatestActor(), 0, hasTokens);
+        return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens);
     }
 
     /** The map of the slots [from, to), whose paths agree in their first {@code depth} keys. */
@@ -218,7 +219,15 @@ public final class RecordWriter {
         for (int i = 0; i < document.slots().size(); i++) {
             removals += document.slots().slot(i).isLive() ? 0 : 1;
         }
-        return new Encoded(flags, body.toByteArray(), valueBytes, removals, tail.greatestActor(), hour, true);
+        return new Encoded(flags, takeBody(), valueBytes, removals, tail.greatestActor(), hour, true);
+    }
+
+    private byte[] takeBody() {
+        byte[] bytes = body.toByteArray();
+        if (StoreThreshold.REUSED_RECORD_BUFFER_BYTES.isExceededBy(bytes.length)) {
+            body.discardBuffer();
+        }
+        return bytes;
     }
 
     private int tombstone(Document document, long nowHlc) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.SeenKeys;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,7 +19,8 @@ class SeenKeysTest {
                 .ints(3_000, 0, 1_000)
                 .mapToObj(n -> new DocumentKey(n % 2 == 0 ? "Aa" : "BB", DocumentId.of(Value.of(n / 2))))
                 .toList();
-        SeenKeys seen = new SeenKeys(keys::get);
+        SeenKeys<DocumentKey> seen =
+                new SeenKeys<>(keys::get, key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
         for (int i = 0; i < keys.size(); i++) {
             assertThat(seen.put(keys.get(i), i)).isEqualTo(keys.subList(0, i).lastIndexOf(keys.get(i)));
         }

@@ -103,9 +103,7 @@ public record DatabaseOptions(
                 values.get(Catalogue.SYNC_CREDIT_BYTES),
                 standard.stagedBytesInMemoryMax(),
                 values.get(Catalogue.STAGING_BYTES_MAX),
-                Math.min(
-                        values.get(Catalogue.UNIT_BYTES_MAX),
-                        Runtime.getRuntime().maxMemory() / 16),
+                values.get(Catalogue.UNIT_BYTES_MAX),
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
         return new DatabaseConfig(identity, Ablation.NONE, parameters, sync, Access.ALL);
     }

@@ -13,10 +13,15 @@ final class Lease {
     private static final int EXPIRED = -1;
     private static final int OVER = -2;
 
-    /** How many statements run, or one of the above. */
-    private final AtomicInteger running = new AtomicInteger();
+    /** How many statements run, or one of the above. Waiting for the turn counts as one, until {@link #start}. */
+    private final AtomicInteger running = new AtomicInteger(1);
 
     private volatile long idleSinceNs = System.nanoTime();
+
+    /** The callback is about to be called: its idle time counts from now. */
+    void start() {
+        end();
+    }
 
     /** A statement begins. */
     void begin() {
@@ -42,7 +47,7 @@ final class Lease {
         running.updateAndGet(count -> count > 0 ? count - 1 : count);
     }
 
-    /** The callback has returned: the turn stays with its thread from now on. */
+    /** The callback has returned: the turn stays with its thread from now on. Idempotent. */
     void finish() {
         if (running.getAndUpdate(count -> count == EXPIRED ? EXPIRED : OVER) == EXPIRED) {
             throw expired();

@@ -216,7 +216,11 @@ public final class Statements {
         Committed<?>[] committed = new Committed<?>[1];
         Lease lease = new Lease();
         long commitId = write(how.who(), lease, transaction -> {
-            T value = callback.apply(TransactionScope.writing(runs, transaction, lease));
+            TransactionScope scope = TransactionScope.writing(runs, transaction, lease);
+            lease.start();
+            T value = callback.apply(scope);
+            // Sealing uses the clock and the spill table, which belong to another writer if the lease has expired.
+            lease.finish();
             committed[0] = new Committed<>(value, 0);
             return value != TransactionScope.ROLLBACK;
         });

@@ -4,7 +4,6 @@ import io.ibid.core.database.requests.Request;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Result;
-import io.ibid.core.store.decision.Savepoint;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -89,11 +88,11 @@ public final class TransactionScope {
         if (transaction == null) {
             return statement.execute(source, arguments, limits);
         }
-        Savepoint before = transaction.savepoint();
+        transaction.savepoint();
         try {
             return statement.execute(transaction, arguments, limits);
         } catch (Throwable e) {
-            transaction.rollback(before);
+            transaction.rollbackToSavepoint();
             throw e;
         }
     }

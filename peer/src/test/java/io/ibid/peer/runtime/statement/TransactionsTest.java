@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Result;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.LogLines;
@@ -16,9 +18,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -89,6 +93,48 @@ class TransactionsTest {
         assertThat(run("SELECT * FROM c")).isEqualTo("{\"_id\":\"kept\"}");
         database.transaction(scope -> run(scope, "INSERT INTO c DOCUMENTS ({'_id': 'later'})"));
         assertThat(run("SELECT COUNT(*) AS n FROM c")).isEqualTo("{\"n\":2}");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(180)
+    void one_that_was_rolled_back_leaves_nothing_in_the_next_when_both_have_spilled() throws Exception {
+        run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
+        CountDownLatch waiting = new CountDownLatch(1);
+        CountDownLatch nextHasSpilled = new CountDownLatch(1);
+        try (Tuning.Scope tuning = Tuning.production()
+                .with(StoreThreshold.PENDING_WRITE_BYTES, 1_000)
+                .install()) {
+            CompletableFuture<IbidException> idle =
+                    CompletableFuture.supplyAsync(() -> refused(() -> database.transaction(scope -> {
+                        run(scope, "INSERT INTO a DOCUMENTS ({'_id': 1}), ({'_id': 2}), ({'_id': 3}), ({'_id': 4})");
+                        waiting.countDown();
+                        await(nextHasSpilled);
+                        return null;
+                    })));
+            await(waiting);
+            database.transaction(scope -> {
+                run(scope, "INSERT INTO b DOCUMENTS ({'_id': 1}), ({'_id': 2}), ({'_id': 3}), ({'_id': 4})");
+                // Open rows keep this transaction from being idle.
+                try (Result rows = scope.execute("SELECT * FROM b", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
+                    nextHasSpilled.countDown();
+                    assertThat(idle.join().code()).isEqualTo(ErrorCode.STORE_TRANSACTION_TIMEOUT);
+                    assertThat(rows.rest()).hasSize(4);
+                }
+                return null;
+            });
+        }
+        assertThat(run("SELECT * FROM a")).isEmpty();
+        assertThat(run("SELECT COUNT(*) AS n FROM b")).isEqualTo("{\"n\":4}");
+    }
+
+    @Test
+    void the_wait_for_the_write_lock_is_not_idle_time() {
+        Lease lease = new Lease();
+        assertThat(lease.expire(0)).isFalse();
+        lease.start();
+        assertThat(lease.expire(60_000)).isFalse();
+        assertThat(lease.expire(0)).isTrue();
     }
 
     @Test

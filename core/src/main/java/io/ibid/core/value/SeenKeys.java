@@ -1,33 +1,35 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.value;
 
-import io.ibid.core.store.record.DocumentKey;
 import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 
 /**
  * Tells where a long sequence has named a document last, at eight bytes a document: an open table of hashes and positions. The names stay in the
  * sequence, and are read again where hashes are equal. Confined to one use.
  */
-final class SeenKeys {
+public final class SeenKeys<K> {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long FREE = 0;
 
-    private final IntFunction<DocumentKey> keyAt;
+    private final IntFunction<K> keyAt;
+    private final ToIntFunction<K> hashOf;
     /** The position plus one in the upper half, the hash in the lower. */
     private long[] table = new long[16];
 
     private int size;
 
-    SeenKeys(IntFunction<DocumentKey> keyAt) {
+    public SeenKeys(IntFunction<K> keyAt, ToIntFunction<K> hashOf) {
+        this.hashOf = hashOf;
         this.keyAt = keyAt;
     }
 
     /** Gives the position at which the document stood before; negative for none. */
-    int put(DocumentKey key, int position) {
+    public int put(K key, int position) {
         if (size * 2 >= table.length) {
             grow();
         }
-        int hash = hash(key);
+        int hash = hashOf.applyAsInt(key);
         int at = place(hash);
         while (table[at] != FREE && !((int) table[at] == hash && key.equals(keyAt.apply(position(at))))) {
             at = place(at + 1);
@@ -46,9 +48,15 @@ final class SeenKeys {
         return number & table.length - 1;
     }
 
-    private static int hash(DocumentKey key) {
-        long hash = FNV_OFFSET ^ key.collection().hashCode();
-        for (byte b : key.id().bytes()) {
+    /** The memory of the table. */
+    public long memoryBytes() {
+        return (long) table.length * Long.BYTES;
+    }
+
+    /** A hash that spreads similar ids well. */
+    public static int hash(int seed, DocumentId id) {
+        long hash = FNV_OFFSET ^ seed;
+        for (byte b : id.bytes()) {
             hash = (hash ^ b) * FNV_PRIME;
         }
         return Long.hashCode(hash);
