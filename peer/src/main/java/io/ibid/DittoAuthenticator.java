@@ -140,11 +140,7 @@ public final class DittoAuthenticator {
     void logInAs(DittoIdentity identity) {
         if (identity instanceof DittoIdentity.OnlinePlayground online) {
             setExpirationHandler((instance, left) -> login(online.token(), DittoAuthenticationProvider.development())
-                    .thenAccept(result -> {
-                        if (result.exception() != null) {
-                            SdkLog.LOG.warn("{}", result.exception().getMessage());
-                        }
-                    }));
+                    .thenRun(() -> {}));
         } else if (identity instanceof DittoIdentity.OnlineWithAuthentication online) {
             setCallback(online.callback());
         }
@@ -222,8 +218,7 @@ public final class DittoAuthenticator {
                     null,
                     DittoException.of(
                             ErrorCode.AUTHENTICATION_FAILED.text(),
-                            "The server " + server + " cannot be asked: "
-                                    + Objects.requireNonNullElse(e.getMessage(), "it does not answer"),
+                            "The server " + server + " cannot be asked: " + e.getMessage(),
                             e));
         }
     }
@@ -253,7 +248,7 @@ public final class DittoAuthenticator {
         } catch (IbidException e) {
             throw DittoException.of(e);
         } catch (UnknownHostException e) {
-            SdkLog.LOG.warn("{} has no address now; it is tried again", server);
+            SdkLog.LOG.debug("{} has no address now; its dialer reports that and retries", server);
         }
         return server.toString();
     }

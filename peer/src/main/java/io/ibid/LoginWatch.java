@@ -84,10 +84,11 @@ final class LoginWatch {
     @SuppressWarnings("WaitNotInLoop") // the caller looks again
     private synchronized void await(Logins.@Nullable Login before) throws InterruptedException {
         if (Objects.equals(current.get(), before)) {
+            // The wait does not count time in which the machine sleeps, so the login's age is checked periodically.
             wait(
                     before == null || before.isHalfOver()
                             ? AGAIN_MS
-                            : before.untilHalf().toMillis() + 1);
+                            : Math.min(AGAIN_MS, before.untilHalf().toMillis() + 1));
         }
     }
 }

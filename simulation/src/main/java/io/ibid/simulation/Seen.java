@@ -48,20 +48,13 @@ final class Seen {
                 reader.open(frame);
                 for (Message message = reader.next(); message != null; message = reader.next()) {
                     labels.add(message instanceof Message.Reset reset ? "RESET " + reset.reason() : message.label());
-                    if (message instanceof Message.Fault fault && isAccusation(fault)) {
+                    if (message instanceof Message.Fault fault && fault.code().isViolation()) {
                         accusation = fault.text();
                     }
                     heard.accept(message);
                 }
             }
         };
-    }
-
-    /** A greeting that does not come may be the network's fault. */
-    private static boolean isAccusation(Message.Fault fault) {
-        return fault.code().isViolation()
-                && !fault.text().startsWith("no HELLO")
-                && !fault.text().startsWith("no RESUME");
     }
 
     /** For worlds in which all are honest. The next session mends the harm, so nothing else would tell. */

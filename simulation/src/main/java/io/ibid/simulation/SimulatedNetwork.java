@@ -311,11 +311,6 @@ final class SimulatedNetwork {
         }
 
         @Override
-        public boolean isLoopback() {
-            return true;
-        }
-
-        @Override
         public String remoteAddress() {
             return remote;
         }

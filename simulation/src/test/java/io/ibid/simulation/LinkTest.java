@@ -100,7 +100,7 @@ class LinkTest extends SessionScene {
         server = lab.peer(true);
         SimulatedPeer stranger = lab.peer(true, "other");
         lab.start(server, List.of());
-        List<String> warnings = Warnings.of("io.ibid.core.sync.Farewells", () -> {
+        List<String> warnings = Warnings.of("io.ibid.core.sync", () -> {
             lab.start(stranger, List.of(server));
             lab.run(600_000);
         });

@@ -24,7 +24,10 @@ class RetentionTest extends SessionScene {
     private static List<Value> partners(SimulatedPeer peer, String collection) {
         for (SystemCollection system : Lab.process(peer).database().sync().systemCollections()) {
             if (system.name().equals(collection)) {
-                return system.rows().stream().map(row -> row.get("_id")).toList();
+                return system.rows().stream()
+                        .filter(row -> !row.get("_id").equals(row.get("address"))) // a configured address, not a peer
+                        .map(row -> row.get("_id"))
+                        .toList();
             }
         }
         throw new AssertionError(collection);

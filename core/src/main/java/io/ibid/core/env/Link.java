@@ -20,8 +20,10 @@ public interface Link {
     /** Flushes what is queued, then closes. Idempotent; the handler gets {@code closed} once. */
     void close(String reason);
 
-    /** True when the partner's address is a loopback address. */
-    boolean isLoopback();
+    /** Stops reading from the network until {@link #resumeReading} or {@link #close}. Frames that were read already still arrive. */
+    default void pauseReading() {}
+
+    default void resumeReading() {}
 
     /** The partner's address, for messages. */
     String remoteAddress();

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 
 /**
  * One configured address: dials it, and dials again when the connection failed or ended, after a wait that doubles and varies a little, so
- * that many devices do not come back at the same moment. Most interruptions are short, so the wait stays short for a while. Loop only.
+ * that many devices do not come back at the same moment. Most interruptions are short, so the wait stays short for a while.
+ * A failure is logged as a warning once, and again only when its cause changes or after a success. Loop only.
  */
 final class Dialling {
     private static final Logger log = Logs.of(Dialling.class);
@@ -26,32 +27,39 @@ final class Dialling {
     private final Env env;
     private final String address;
     private final BiFunction<Link, Dialling, Session> connected;
+    private final Runnable statusChanged;
     private long waitMs = WAIT_MS_MIN;
     private long unreachableSinceMs;
     private boolean stopped;
     private Timers.@Nullable Timer timer;
     private @Nullable Session session;
     private @Nullable PeerKey waitingFor;
+    /** The remote peer that last answered at this address. */
+    private @Nullable PeerKey peer;
+    /** Why the last attempt failed; empty after a success. */
     private String lastError = "";
-    /** Links that were taken and ended without a greeting, one after the other. */
+    /** The cause that was last logged as a warning; empty after a success. */
+    private String warnedOf = "";
+    /** Consecutive connections that ended during the handshake without an ERROR. */
     private int silentEnds;
 
     /**
      * @param connected makes the session of a link
      */
-    Dialling(Env env, String address, BiFunction<Link, Dialling, Session> connected) {
+    Dialling(Env env, String address, BiFunction<Link, Dialling, Session> connected, Runnable statusChanged) {
         this.env = env;
         this.address = address;
         this.connected = connected;
+        this.statusChanged = statusChanged;
     }
 
     String address() {
         return address;
     }
 
-    /** What went wrong last; empty when nothing has. */
-    String lastError() {
-        return lastError;
+    AddressStatus status() {
+        boolean isConnected = session != null && session.isConnected();
+        return new AddressStatus(address, peer, isConnected, isConnected ? "" : lastError);
     }
 
     void dial() {
@@ -72,14 +80,10 @@ final class Dialling {
 
             @Override
             public void failed(String reason) {
-                if (stopped) {
-                    return;
+                if (!stopped) {
+                    reportFailure(reason);
+                    again(0, false);
                 }
-                if (!reason.equals(lastError)) {
-                    log.info("{}: {}; trying again", address, reason);
-                }
-                lastError = reason;
-                again(0, false);
             }
         });
     }
@@ -89,43 +93,55 @@ final class Dialling {
         return some == session;
     }
 
-    /** The session was greeted: the address is good. */
-    void greeted() {
+    /** The remote peer has sent its HELLO. It may still reject ours. */
+    void greeted(PeerKey remote) {
+        peer = remote;
+    }
+
+    /** The session that has just ended had reached the remote peer and was accepted: resets the backoff and the last error. */
+    void succeeded() {
         waitMs = WAIT_MS_MIN;
         lastError = "";
+        warnedOf = "";
         silentEnds = 0;
     }
 
-    /**
-     * The session has ended.
-     *
-     * @param isLasting whether the next one will end like it until somebody changes a setting
-     */
-    void ended(String reason, long retryAfterMs, boolean isLasting) {
-        session = null;
-        lastError = reason;
-        again(retryAfterMs, isLasting);
-    }
-
-    /** The session ended before anybody said who he is, or what is wrong. {@link #ended} follows. */
-    void endedSilently(String reason) {
-        if (SyncThreshold.DIAL_SILENT_CLOSES.observe(++silentEnds == SyncThreshold.DIAL_SILENT_CLOSES.value())) {
-            log.warn(
-                    "{} takes connections and does not greet as a peer does ({}); is it another program's port?",
-                    address,
-                    reason);
+    void reportFailure(String cause) {
+        lastError = cause;
+        statusChanged.run();
+        if (!cause.equals(warnedOf)) {
+            warnedOf = cause;
+            log.warn("cannot connect to {}: {}; retrying", address, cause);
         }
     }
 
-    /** There is another link to this peer: nothing to do while it has one. */
-    void waitFor(PeerKey peer) {
+    /** The connection ended during the handshake without an ERROR. A peer that is starting or stopping may do that a few times. */
+    void endedSilently(String reason) {
+        lastError = "the connection ended during the handshake: " + reason;
+        if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentEnds)) {
+            reportFailure(lastError);
+        }
+    }
+
+    /**
+     * The session has ended: dials again after the backoff.
+     *
+     * @param isLasting whether the next one will end like it until somebody changes a setting
+     */
+    void ended(long retryAfterMs, boolean isLasting) {
         session = null;
-        waitingFor = peer;
+        again(retryAfterMs, isLasting);
+    }
+
+    /** There is another link to this peer: nothing to do while it has one. */
+    void waitFor(PeerKey remote) {
+        session = null;
+        waitingFor = remote;
     }
 
     /** A session with this peer has ended. */
-    void gone(PeerKey peer) {
-        if (peer.equals(waitingFor)) {
+    void gone(PeerKey remote) {
+        if (remote.equals(waitingFor)) {
             waitingFor = null;
             again(0, false);
         }

@@ -18,15 +18,18 @@ final class Diallings {
 
     private final Env env;
     private final BiFunction<Link, Dialling, Session> connected;
+    private final Runnable statusChanged;
     private final SortedMap<String, Dialling> byAddress = new TreeMap<>();
     private boolean running;
 
     /**
      * @param connected makes the session of a link
+     * @param statusChanged told when {@link #statuses} may have changed
      */
-    Diallings(Env env, BiFunction<Link, Dialling, Session> connected) {
+    Diallings(Env env, BiFunction<Link, Dialling, Session> connected, Runnable statusChanged) {
         this.env = env;
         this.connected = connected;
+        this.statusChanged = statusChanged;
     }
 
     void start() {
@@ -38,7 +41,7 @@ final class Diallings {
     void stop() {
         running = false;
         for (String address : List.copyOf(byAddress.keySet())) {
-            Dialling stopped = byAddress.put(address, new Dialling(env, address, connected));
+            Dialling stopped = byAddress.put(address, new Dialling(env, address, connected, statusChanged));
             if (stopped != null) {
                 stopped.stop("the peer is stopping");
             }
@@ -47,10 +50,11 @@ final class Diallings {
 
     void add(String address) {
         if (!byAddress.containsKey(address)) {
-            Dialling dialling = new Dialling(env, address, connected);
+            Dialling dialling = new Dialling(env, address, connected, statusChanged);
             byAddress.put(address, dialling);
             if (running) {
                 dialling.dial();
+                statusChanged.run();
             }
         }
     }
@@ -59,14 +63,35 @@ final class Diallings {
         Dialling dialling = byAddress.remove(address);
         if (dialling != null) {
             dialling.stop("no longer wanted");
+            statusChanged.run();
         }
+    }
+
+    /** None while sync is stopped. */
+    List<AddressStatus> statuses() {
+        return running ? byAddress.values().stream().map(Dialling::status).toList() : List.of();
     }
 
     void greeted(Session session) {
         Dialling dialling = of(session);
         if (dialling != null) {
-            dialling.greeted();
+            dialling.greeted(session.greeted().peerKey());
         }
+    }
+
+    /**
+     * One side ends the session with an ERROR.
+     *
+     * @return whether this was reported as the cause of a failed dial, and needs no other line in the log
+     */
+    boolean rejected(Session session, FaultCode code, String text, boolean byPartner) {
+        Dialling dialling = of(session);
+        if (dialling == null || session.wasEstablished() || code == FaultCode.DUPLICATE || code == FaultCode.STOPPING) {
+            return false;
+        }
+        dialling.reportFailure(
+                (byPartner ? "the remote peer rejected the connection: " : "the handshake failed: ") + text);
+        return true;
     }
 
     /** @param others the sessions that are left */
@@ -76,19 +101,25 @@ final class Diallings {
         if (partner != null) {
             byAddress.values().forEach(waiting -> waiting.gone(partner.peerKey()));
         }
-        if (dialling != null && partner != null && session.error() == FaultCode.DUPLICATE) {
+        if (dialling == null) {
+            return;
+        }
+        FaultCode error = session.error();
+        if (partner != null && error == FaultCode.DUPLICATE) {
+            dialling.succeeded();
             if (others.stream().anyMatch(other -> Admission.isWith(other, partner.peerKey()))) {
                 dialling.waitFor(partner.peerKey());
             } else {
-                dialling.ended(reason, HALF_OPEN_RETRY_MS, false);
+                dialling.ended(HALF_OPEN_RETRY_MS, false);
             }
-        } else if (dialling != null) {
-            FaultCode error = session.error();
-            if (partner == null && error == null) {
-                dialling.endedSilently(reason);
-            }
-            dialling.ended(reason, session.retryAfterMs(), error != null && error.isLasting());
+            return;
         }
+        if (session.wasEstablished()) {
+            dialling.succeeded();
+        } else if (error == null) {
+            dialling.endedSilently(reason);
+        }
+        dialling.ended(session.retryAfterMs(), error != null && error.isLasting());
     }
 
     /** Who dialled for it; null when the partner did, or when that was given up before the session ended. */

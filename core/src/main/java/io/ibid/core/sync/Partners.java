@@ -317,7 +317,9 @@ final class Partners {
 
     private List<Value.Struct> peerRows() {
         try (Published now = published.get()) {
-            return rows.peers().stream().map(peer -> peer.row(now)).toList();
+            StatusRows shown = rows;
+            return AddressStatus.merge(
+                    shown.peers().stream().map(peer -> peer.row(now)).toList(), shown.addresses());
         }
     }
 

@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 record StatusRows(
         List<PartnerStatus> partners,
         List<PeerStatus> peers,
+        List<AddressStatus> addresses,
         List<SubscriptionStatus> subscriptions,
         SortedMap<String, Long> causalGaps) {
 
-    static final StatusRows NONE =
-            new StatusRows(List.of(), List.of(), List.of(), Collections.unmodifiableSortedMap(new TreeMap<>()));
+    static final StatusRows NONE = new StatusRows(
+            List.of(), List.of(), List.of(), List.of(), Collections.unmodifiableSortedMap(new TreeMap<>()));
 
     /**
      * One row of {@code system:data_sync_info}.
@@ -55,7 +56,12 @@ record StatusRows(
      *
      * @param isRunning whether sync was started
      */
-    record Input(boolean isRunning, List<Session> sessions, List<SubscriptionQuery> wanted, Preview preview) {}
+    record Input(
+            boolean isRunning,
+            List<Session> sessions,
+            List<SubscriptionQuery> wanted,
+            Preview preview,
+            List<AddressStatus> addresses) {}
 
     static StatusRows of(List<Partners.Known> partners, Input input) {
         SortedMap<PeerKey, Session> connected = new TreeMap<>();
@@ -85,6 +91,7 @@ record StatusRows(
         return new StatusRows(
                 List.copyOf(info),
                 List.copyOf(peers),
+                input.addresses(),
                 List.copyOf(subscriptions),
                 Collections.unmodifiableSortedMap(gaps));
     }

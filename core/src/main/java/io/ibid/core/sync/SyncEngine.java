@@ -92,7 +92,7 @@ public final class SyncEngine {
         this.ablation = ablation;
         this.scratch = new Scratch(env.scratch(), env.offload(), config);
         this.tombstones = new TombstoneLife(config.isServer(), config.tombstoneTtlHours());
-        this.diallings = new Diallings(env, this::connected);
+        this.diallings = new Diallings(env, this::connected, host::changed);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
             this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
@@ -239,7 +239,8 @@ public final class SyncEngine {
     }
 
     private StatusRows.Input rowsInput() {
-        return new StatusRows.Input(running, List.copyOf(sessions), subscriptions.wanted(), downloads.preview());
+        return new StatusRows.Input(
+                running, List.copyOf(sessions), subscriptions.wanted(), downloads.preview(), diallings.statuses());
     }
 
     private void previewEnded() {
@@ -374,7 +375,10 @@ public final class SyncEngine {
 
         @Override
         public void failed(Session session, FaultCode code, String text, boolean byPartner) {
-            farewells.log(session, code, (byPartner ? "the partner ended the session: " : "session ended: ") + text);
+            if (!diallings.rejected(session, code, text, byPartner)) {
+                farewells.log(
+                        session, code, (byPartner ? "the partner ended the session: " : "session ended: ") + text);
+            }
             Partner partner = session.partner();
             if (partner != null && code.isShown(byPartner)) {
                 partners.failed(partner, text);

@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_COMPRESSION_MIN_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
@@ -16,23 +19,16 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 final class FrameCodec {
     /** The channel byte and the byte of version and flags. */
     static final int PREFIX_BYTES = 2;
-    /** Shorter messages do not shrink enough to be worth it. */
-    static final int COMPRESS_FROM_BYTES = 256;
 
     private static final int LZ4 = 1;
 
     private final LZ4Compressor compressor = LZ4Factory.safeInstance().fastCompressor();
     private final LZ4SafeDecompressor decompressor = LZ4Factory.safeInstance().safeDecompressor();
-    private final int frameBytesMax;
-
-    FrameCodec(int frameBytesMax) {
-        this.frameBytesMax = frameBytesMax;
-    }
 
     /** The frame with its messages compressed, or the same array when that does not make it shorter. */
     byte[] compress(byte[] frame) {
         int length = frame.length - PREFIX_BYTES;
-        if (length < COMPRESS_FROM_BYTES) {
+        if (!LINK_COMPRESSION_MIN_BYTES.isReachedBy(length)) {
             return frame;
         }
         byte[] out = new byte[frame.length];
@@ -71,9 +67,9 @@ final class FrameCodec {
                 break;
             }
         }
-        if (length > frameBytesMax - PREFIX_BYTES) {
+        if (LINK_FRAME_BYTES.isExceededBy(PREFIX_BYTES + length)) {
             throw new FrameException("a compressed frame declares " + length + " bytes; "
-                    + (frameBytesMax - PREFIX_BYTES) + " are allowed");
+                    + (LINK_FRAME_BYTES.value() - PREFIX_BYTES) + " are allowed");
         }
         byte[] out = new byte[PREFIX_BYTES + (int) length];
         out[0] = frame[0];

@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_READ_BUFFER_BYTES;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,18 +13,22 @@ import org.jspecify.annotations.Nullable;
  * one read; the body of a large one is read straight into its array, so that an idle link keeps half a kilobyte. One thread.
  */
 final class FrameStream {
-    private static final int BUFFER_BYTES = 512;
     static final int HEADER_BYTES = 4;
 
+    // What other protocols begin with, read as a frame length: "HTTP", and the first two bytes of two kinds of TLS
+    // record.
+    private static final int HTTP_RESPONSE = 0x48545450;
+    private static final int TLS_ALERT = 0x1503;
+    private static final int TLS_HANDSHAKE = 0x1603;
+
     private final InputStream in;
-    private final int frameBytesMax;
-    private final byte[] buffer = new byte[BUFFER_BYTES];
+
+    private final byte[] buffer = new byte[LINK_READ_BUFFER_BYTES.intValue()];
     private int start;
     private int end;
 
-    FrameStream(InputStream in, int frameBytesMax) {
+    FrameStream(InputStream in) {
         this.in = in;
-        this.frameBytesMax = frameBytesMax;
     }
 
     /** The next frame, or null when the stream ended between two frames. */
@@ -38,15 +45,15 @@ final class FrameStream {
                 | (buffer[start + 1] & 0xff) << 16
                 | (buffer[start + 2] & 0xff) << 8
                 | (buffer[start + 3] & 0xff);
-        if (length < FrameCodec.PREFIX_BYTES || length > frameBytesMax) {
-            throw new FrameException("a frame of " + Integer.toUnsignedLong(length) + " bytes was announced; from "
-                    + FrameCodec.PREFIX_BYTES + " to " + frameBytesMax + " are allowed");
+        if (length < FrameCodec.PREFIX_BYTES || LINK_FRAME_BYTES.isExceededBy(length)) {
+            throw new FrameException(describeInvalid(length));
         }
         start += HEADER_BYTES;
         byte[] frame = new byte[length];
         int have = Math.min(length, end - start);
         System.arraycopy(buffer, start, frame, 0, have);
         start += have;
+        LINK_READ_BUFFER_BYTES.observe(have < length);
         while (have < length) {
             int read = in.read(frame, have, length - have);
             if (read < 0) {
@@ -57,13 +64,24 @@ final class FrameStream {
         return frame;
     }
 
+    private static String describeInvalid(int length) {
+        if (length == HTTP_RESPONSE) {
+            return "the remote side speaks HTTP; connect to a server's HTTP port by its URL";
+        }
+        if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
+            return "the remote peer uses TLS, and this peer has no shared key (--shared-key)";
+        }
+        return "a frame of " + Integer.toUnsignedLong(length) + " bytes was announced; from " + FrameCodec.PREFIX_BYTES
+                + " to " + LINK_FRAME_BYTES.value() + " are allowed";
+    }
+
     private boolean fill() throws IOException {
         if (start > 0) {
             System.arraycopy(buffer, start, buffer, 0, end - start);
             end -= start;
             start = 0;
         }
-        int read = in.read(buffer, end, BUFFER_BYTES - end);
+        int read = in.read(buffer, end, buffer.length - end);
         if (read < 0) {
             return false;
         }

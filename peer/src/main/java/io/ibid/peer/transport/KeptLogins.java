@@ -8,7 +8,6 @@ import io.ibid.peer.transport.Logins.Login;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -78,17 +77,9 @@ final class KeptLogins {
             return null;
         }
         // A clock that was put back does not make a login last longer than it was meant to.
-        long leftNs = TimeUnit.MILLISECONDS.toNanos(Math.min(expiresAtMs - System.currentTimeMillis(), lifeMs));
-        long nowNs = System.nanoTime();
+        long leftMs = Math.min(expiresAtMs - System.currentTimeMillis(), lifeMs);
         String info = fields.get("clientInfo") instanceof Value.Text(String text) ? text : null;
-        return leftNs <= 0
-                ? null
-                : new Login(
-                        credential,
-                        nowNs + leftNs - TimeUnit.MILLISECONDS.toNanos(lifeMs) / 2,
-                        nowNs + leftNs,
-                        userId,
-                        info);
+        return leftMs <= 0 ? null : Login.expiringIn(leftMs, lifeMs, credential, userId, info);
     }
 
     private void write() {
@@ -101,9 +92,7 @@ final class KeptLogins {
                 Value.Struct.builder(5)
                         .put("credential", Value.of(login.credential()))
                         .put("userId", Value.of(login.userId()))
-                        .put(
-                                "lifeMs",
-                                Value.of(TimeUnit.NANOSECONDS.toMillis(2 * (login.expiresNs() - login.halfNs()))))
+                        .put("lifeMs", Value.of(login.lifeMs()))
                         .put(
                                 "expiresAtMs",
                                 Value.of(System.currentTimeMillis()

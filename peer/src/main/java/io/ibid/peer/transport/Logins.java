@@ -1,51 +1,38 @@
 package io.ibid.peer.transport;
 
-import io.ibid.core.error.ErrorCode;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
+
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Json;
-import io.ibid.core.value.MalformedException;
-import io.ibid.core.value.Value;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.Signature;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * What this device has shown to servers and got for it. Logging in is two requests: the server hands out a challenge, the device signs it
- * with its own key and sends it back with the token of the user; what comes back names the device and is shown at the begin of each
- * session until it expires. See docs/http.md. Any thread; blocks.
+ * The logins of this device, by server. A login yields a credential that names the device and is sent in each session's handshake until it
+ * expires. Any thread; blocks.
  */
 public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
     public static final String DEVELOPMENT = "__playgroundProvider";
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-    /** A session begins so long before somebody has logged in, at most: usually an app is about to. */
-    private static final long AWAITED_MS = 10_000;
+    private static final Logger log = Logs.of(Logins.class);
 
-    private static final int UNAUTHORIZED = 401;
-    private static final int OK = 200;
-
-    private final Supplier<HttpClient> client;
-    private final String databaseId;
-    private final KeyPair device;
-    private final String peerKey;
+    private final LoginClient client;
     private final KeptLogins logins = new KeptLogins();
     private final Map<String, Secret> secrets = new ConcurrentHashMap<>();
+    /** By server; guarded by the lock. */
+    private final Map<String, Attempts> attempts = new HashMap<>();
+
     private volatile Runnable refusal = () -> {};
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -55,25 +42,40 @@ public final class Logins {
      * A login that the server has accepted.
      *
      * @param credential shown at the begin of sessions
-     * @param halfNs when half of its life is over, by {@link System#nanoTime}
-     * @param expiresNs when it ends
+     * @param lifeMs the whole time for which it was granted
+     * @param expiresNs when it ends by {@link System#nanoTime}, which stops while the machine sleeps
+     * @param expiresAtMs when it ends by the wall clock, which may be set back; the earlier of the two counts
      * @param userId who the server says the user is
      * @param clientInfo JSON of the server for the app; null: none
      */
     public record Login(
             String credential,
-            long halfNs,
+            long lifeMs,
             long expiresNs,
+            long expiresAtMs,
             String userId,
             @Nullable String clientInfo) {
+
+        static Login expiringIn(
+                long leftMs, long lifeMs, String credential, String userId, @Nullable String clientInfo) {
+            return new Login(
+                    credential,
+                    lifeMs,
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMs),
+                    System.currentTimeMillis() + leftMs,
+                    userId,
+                    clientInfo);
+        }
+
         /** How long it is good for; 0 when it is over. */
         public Duration left() {
-            return Duration.ofNanos(Math.max(0, expiresNs - System.nanoTime()));
+            long monotonicMs = TimeUnit.NANOSECONDS.toMillis(expiresNs - System.nanoTime());
+            return Duration.ofMillis(Math.max(0, Math.min(monotonicMs, expiresAtMs - System.currentTimeMillis())));
         }
 
         /** How long it takes until half of its life is over; 0 when it is. */
         public Duration untilHalf() {
-            return Duration.ofNanos(Math.max(0, halfNs - System.nanoTime()));
+            return Duration.ofMillis(Math.max(0, left().toMillis() - lifeMs / 2));
         }
 
         public boolean isHalfOver() {
@@ -95,11 +97,23 @@ public final class Logins {
         }
     }
 
-    Logins(Supplier<HttpClient> client, String databaseId, KeyPair device, String peerKey) {
+    /** What has become of the application's attempts to log in at one server. */
+    private static final class Attempts {
+        int running;
+        /** Why the last attempt failed; null after a success. */
+        @Nullable
+        String failure;
+        /** The failure that a dial has last passed on. */
+        @Nullable
+        String reported;
+
+        boolean hasNewFailure() {
+            return failure != null && !failure.equals(reported);
+        }
+    }
+
+    Logins(LoginClient client) {
         this.client = client;
-        this.databaseId = databaseId;
-        this.device = device;
-        this.peerKey = peerKey;
     }
 
     /** From now on logins are remembered there, and those of an earlier process are good again. */
@@ -126,7 +140,7 @@ public final class Logins {
     /** From now on a session with this server begins with a login by this token, whenever the last one has ended. */
     public void use(ServerAddress server, String provider, String token) {
         secrets.put(server.toString(), new Secret(provider, token));
-        tell(false);
+        update(() -> {});
     }
 
     /** The login that is valid now; null when there is none. */
@@ -139,31 +153,54 @@ public final class Logins {
     public void forget(ServerAddress server) {
         logins.remove(server.toString());
         secrets.remove(server.toString());
+        update(() -> attemptsAt(server).failure = null);
     }
 
     /** Nobody waits for a login any more. */
     void close() {
-        tell(true);
+        update(() -> closed = true);
     }
 
-    private void tell(boolean closes) {
+    /** Changes the guarded state and wakes the dials that wait for a login. */
+    private void update(Runnable change) {
         lock.lock();
         try {
-            closed |= closes;
+            change.run();
             changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Until there is a login or what it takes to get one, or it has taken too long. */
-    private void await(ServerAddress server) throws IOException {
-        long leftNs = TimeUnit.MILLISECONDS.toNanos(AWAITED_MS);
+    private Attempts attemptsAt(ServerAddress server) {
+        return attempts.computeIfAbsent(server.toString(), none -> new Attempts());
+    }
+
+    /**
+     * Waits until there is a login or a token to get one with, until the application's login fails for a new cause, or until the application
+     * has had enough time to begin one.
+     *
+     * @return why there is no login, in case there is none
+     */
+    private String await(ServerAddress server) throws IOException {
+        long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
         lock.lock();
         try {
-            while (!closed && leftNs > 0 && current(server) == null && !secrets.containsKey(server.toString())) {
-                leftNs = changed.awaitNanos(leftNs);
+            Attempts tried = attemptsAt(server);
+            while (!closed
+                    && current(server) == null
+                    && !secrets.containsKey(server.toString())
+                    && !tried.hasNewFailure()) {
+                if (!LOGIN_WAIT_MS.observe(leftNs <= 0)) {
+                    leftNs = changed.awaitNanos(leftNs);
+                } else if (tried.running > 0 && tried.failure == null) {
+                    changed.await();
+                } else {
+                    break;
+                }
             }
+            tried.reported = tried.failure;
+            return Objects.requireNonNullElse(tried.failure, "nobody has logged in there");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for a login", e);
@@ -172,111 +209,55 @@ public final class Logins {
         }
     }
 
-    /** What is shown to the server at the begin of a session; waits for a while when nobody has logged in yet. */
+    /** The credential for a session's handshake; waits for a while when nobody has logged in yet. */
     byte[] credential(ServerAddress server) throws IOException {
-        await(server);
+        String failure = await(server);
         Login login = current(server);
         Secret secret = secrets.get(server.toString());
         if (login == null && secret != null) {
             login = login(server, secret.provider(), secret.token());
         }
         if (login == null) {
-            throw new IOException("nobody has logged in there");
+            throw new IOException(failure);
         }
         return login.credential().getBytes(StandardCharsets.US_ASCII);
     }
 
     /**
-     * Logs in.
+     * Logs in. The dialer of this server reports a failure too, so that it is logged also when the application ignores it.
      *
      * @throws IbidException {@code authentication/failed-to-authenticate} when the server refuses; its text is in the message
-     * @throws IOException when the server is not reached or does not speak this protocol
+     * @throws IOException when the server is not reached or does not speak this protocol; the message names the cause
      */
     public Login login(ServerAddress server, String provider, String token) throws IOException {
-        server.requireSafe();
-        String challenge = text(answer(get(server.http("/auth/cert"))), "challenge");
-        Value.Struct request = Value.Struct.builder(6)
-                .put("databaseID", Value.of(databaseId))
-                .put("provider", Value.of(provider))
-                .put("token", Value.of(token))
-                .put("challenge", Value.of(challenge))
-                .put("signature", Value.of(sign(challenge)))
-                .put("peerKey", Value.of(peerKey))
-                .build();
-        Value.Struct answer = answer(post(server.http("/auth/login"), Json.write(request)));
-        long seconds = answer.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
-        Value info = answer.get("clientInfo");
-        Login login = new Login(
-                text(answer, "jwt"),
-                System.nanoTime() + Duration.ofSeconds(seconds).toNanos() / 2,
-                System.nanoTime() + Duration.ofSeconds(seconds).toNanos(),
-                text(answer, "userID"),
-                info == Value.MISSING || info == Value.NULL ? null : Json.write(info));
-        logins.put(server.toString(), login);
-        tell(false);
-        return login;
-    }
-
-    private static HttpRequest get(URI uri) {
-        return HttpRequest.newBuilder(uri).timeout(ANSWER_MAX).GET().build();
-    }
-
-    private static HttpRequest post(URI uri, String json) {
-        return HttpRequest.newBuilder(uri)
-                .timeout(ANSWER_MAX)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json))
-                .build();
-    }
-
-    private Value.Struct answer(HttpRequest request) throws IOException {
-        HttpResponse<byte[]> response;
+        update(() -> attemptsAt(server).running++);
         try {
-            response = client.get().send(request, HttpResponse.BodyHandlers.ofByteArray());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while logging in", e);
+            Login login = client.login(server, provider, token);
+            logins.put(server.toString(), login);
+            update(() -> {
+                attemptsAt(server).failure = null;
+                attemptsAt(server).reported = null;
+            });
+            return login;
+        } catch (IbidException refused) {
+            update(() -> recordRefusal(server, String.valueOf(refused.getMessage())));
+            throw refused;
+        } catch (IOException failed) {
+            String cause = NetworkErrors.describe(failed);
+            log.debug("login at {} failed: {}", server, failed.toString());
+            update(() -> attemptsAt(server).failure = cause);
+            throw new IOException(cause);
+        } finally {
+            update(() -> attemptsAt(server).running--);
         }
-        Value body;
-        try {
-            body = Json.parse(response.body());
-        } catch (MalformedException e) {
-            throw new IOException(request.uri() + " answers with status " + response.statusCode() + " and no JSON", e);
-        }
-        if (response.statusCode() == UNAUTHORIZED) {
-            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server refuses the login: " + reason(body));
-        }
-        if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
-            throw new IOException(
-                    request.uri() + " answers with status " + response.statusCode() + ": " + reason(body));
-        }
-        return struct;
     }
 
-    private static String reason(Value body) {
-        return body instanceof Value.Struct struct
-                        && struct.get("error") instanceof Value.Struct error
-                        && error.get("description") instanceof Value.Text text
-                ? text.value()
-                : "no reason given";
-    }
-
-    private static String text(Value.Struct answer, String field) throws IOException {
-        if (answer.get(field) instanceof Value.Text text) {
-            return text.value();
+    /** While an earlier login is valid no dial fails, so a refused renewal is logged here. */
+    private void recordRefusal(ServerAddress server, String cause) {
+        Attempts tried = attemptsAt(server);
+        if (current(server) != null && !cause.equals(tried.failure)) {
+            log.warn("cannot renew the login at {}: {}; sync ends when the current login expires", server, cause);
         }
-        throw new IOException("the server's answer to the login has no " + field);
-    }
-
-    private String sign(String challenge) {
-        try {
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(device.getPrivate());
-            signature.update(challenge.getBytes(StandardCharsets.US_ASCII));
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
-        } catch (GeneralSecurityException e) {
-            throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED, "the device key cannot sign: " + e.getMessage(), e);
-        }
+        tried.failure = cause;
     }
 }

@@ -51,13 +51,13 @@ public record PeerAddress(String host, int port) {
      * @throws IbidException {@code transport/identity-required} for every other address: partners there could be anybody
      * @throws UnknownHostException when the name has no address
      */
-    InetSocketAddress resolveLoopback() throws UnknownHostException {
+    public InetSocketAddress resolveLoopback() throws UnknownHostException {
         InetAddress address = InetAddress.getByName(host);
         if (!address.isLoopbackAddress()) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
                     this
-                            + " is not a loopback address: peers connect beyond this machine only with a shared key, by which"
+                            + " is not a loopback address: peers connect beyond this machine only with a shared key (--shared-key), by which"
                             + " they know each other");
         }
         return new InetSocketAddress(address, port);

@@ -38,7 +38,15 @@ public record ServerAddress(URI uri) {
             default -> throw invalid(text, "its scheme is not https, wss, http or ws", null);
         };
         if (uri.getHost() == null) {
-            throw invalid(text, "the host is missing", null);
+            String authority = uri.getRawAuthority();
+            throw invalid(
+                    text,
+                    authority == null
+                            ? "the host is missing"
+                            : authority.contains("_")
+                                    ? "a host name may not contain an underscore; use a name without one, or the IP address"
+                                    : "\"" + authority + "\" is not a valid host and port",
+                    null);
         }
         if (uri.getRawQuery() != null || uri.getRawFragment() != null || uri.getRawUserInfo() != null) {
             throw invalid(text, "it may have a host, a port and a path, and nothing else", null);

@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,27 +14,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Frames over a TCP or TLS socket, each behind its length. */
 final class SocketWire implements Wire {
-    private static final int LARGE_FROM_BYTES = 16 << 10;
-    private static final int LARGE_BYTES = 160 << 10;
 
     /** Arrays for much that is sent at once, shared by all connections; for little a new one costs less. */
     private static final Queue<byte[]> LARGE = new ArrayBlockingQueue<>(4);
 
+    private final Socket plain;
+    /** The plain socket, or the TLS socket on top of it. */
     private final Socket socket;
+
     private final String remoteAddress;
-    private final boolean loopback;
+
     private final byte @Nullable [] provenKey;
     private final FrameStream frames;
 
     /** @param provenKey the public point of the partner, when the connection proves it */
-    SocketWire(Socket socket, byte @Nullable [] provenKey, int frameBytesMax) throws IOException {
+    SocketWire(Socket plain, Socket socket, byte @Nullable [] provenKey) throws IOException {
         socket.setTcpNoDelay(true);
         InetSocketAddress remote = (InetSocketAddress) socket.getRemoteSocketAddress();
+        this.plain = plain;
         this.socket = socket;
         this.remoteAddress = PeerAddress.of(remote).toString();
-        this.loopback = remote.getAddress().isLoopbackAddress();
+
         this.provenKey = provenKey;
-        this.frames = new FrameStream(socket.getInputStream(), frameBytesMax);
+        this.frames = new FrameStream(socket.getInputStream());
     }
 
     @Override
@@ -46,18 +51,18 @@ final class SocketWire implements Wire {
             at = append(gathered, at, frame);
         }
         socket.getOutputStream().write(gathered, 0, length);
-        if (gathered.length == LARGE_BYTES) {
+        if (gathered.length == LINK_POOLED_WRITE_MAX_BYTES.value()) {
             LARGE.offer(gathered);
         }
         return length;
     }
 
     private static byte[] take(int length) {
-        if (length < LARGE_FROM_BYTES || length > LARGE_BYTES) {
+        if (!LINK_POOLED_WRITE_MIN_BYTES.isReachedBy(length) || LINK_POOLED_WRITE_MAX_BYTES.isExceededBy(length)) {
             return new byte[length];
         }
         byte[] shared = LARGE.poll();
-        return shared == null ? new byte[LARGE_BYTES] : shared;
+        return shared == null || shared.length < length ? new byte[LINK_POOLED_WRITE_MAX_BYTES.intValue()] : shared;
     }
 
     private static int append(byte[] gathered, int at, byte[] frame) {
@@ -84,14 +89,15 @@ final class SocketWire implements Wire {
         socket.shutdownOutput();
     }
 
+    /** Closes the plain socket: closing a TLS socket waits for a writer that is blocked on a remote peer that does not read. */
     @Override
     public void close() throws IOException {
-        socket.close();
+        plain.close();
     }
 
     @Override
     public boolean isClosed() {
-        return socket.isClosed();
+        return plain.isClosed();
     }
 
     @Override
@@ -102,11 +108,6 @@ final class SocketWire implements Wire {
     @Override
     public String transport() {
         return provenKey == null ? "tcp" : "tls";
-    }
-
-    @Override
-    public boolean isLoopback() {
-        return loopback;
     }
 
     @Override

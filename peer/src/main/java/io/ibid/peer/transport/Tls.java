@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
+
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.ByteArrayInputStream;
@@ -11,11 +14,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.util.Date;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -26,13 +32,16 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.slf4j.Logger;
 
 /**
  * TLS 1.3 in both directions between peers that share a key. This device's certificate is made when the database opens: its own public key,
  * signed with the shared one. It is valid for ever, since a device whose clock is wrong must find its partners too.
  */
 public final class Tls {
-    private static final int HANDSHAKE_MS_MAX = 10_000;
+
+    private static final Logger log = Logs.of(Tls.class);
+
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final Date NOT_BEFORE = Date.from(Instant.EPOCH);
     private static final Date NOT_AFTER = Date.from(Instant.parse("9999-12-31T23:59:59Z"));
@@ -86,11 +95,11 @@ public final class Tls {
         return factory.getKeyManagers();
     }
 
-    /** Greets as the one who dialled. Blocks for at most ten seconds; the socket is closed when it fails. */
+    /** Runs the handshake as the side that dialled. Blocks; the caller closes the socket when it fails. */
     SSLSocket client(Socket socket) throws IOException {
         SSLSocket secured = layered(socket);
         secured.setUseClientMode(true);
-        return greet(secured);
+        return handshake(socket, secured);
     }
 
     /** Likewise, as the one who was dialled. */
@@ -100,7 +109,7 @@ public final class Tls {
         parameters.setNeedClientAuth(true);
         secured.setSSLParameters(parameters);
         secured.setUseClientMode(false);
-        return greet(secured);
+        return handshake(socket, secured);
     }
 
     private SSLSocket layered(Socket socket) throws IOException {
@@ -109,22 +118,38 @@ public final class Tls {
                 .createSocket(socket, remote.getAddress().getHostAddress(), remote.getPort(), true);
     }
 
-    private static SSLSocket greet(SSLSocket socket) throws IOException {
-        boolean greeted = false;
+    /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
+    private static SSLSocket handshake(Socket plain, SSLSocket secured) throws IOException {
+        SSLParameters parameters = secured.getSSLParameters();
+        parameters.setProtocols(PROTOCOLS);
+        secured.setSSLParameters(parameters);
+        CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+        var unused = isLate.completeOnTimeout(true, TLS_HANDSHAKE_MS.startTimer(), TimeUnit.MILLISECONDS)
+                .thenAccept(late -> {
+                    if (late) {
+                        TLS_HANDSHAKE_MS.expired();
+                        Transport.closeOrWarn(plain);
+                    }
+                });
         try {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setProtocols(PROTOCOLS);
-            socket.setSSLParameters(parameters);
-            socket.setSoTimeout(HANDSHAKE_MS_MAX);
-            socket.startHandshake();
-            socket.setSoTimeout(0);
-            greeted = true;
-            return socket;
+            secured.startHandshake();
+            return secured;
+        } catch (IOException failed) {
+            log.debug("TLS handshake with {} failed: {}", plain.getRemoteSocketAddress(), failed.toString());
+            throw new IOException(
+                    isLate.getNow(false)
+                            ? "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms"
+                            : describe(failed));
         } finally {
-            if (!greeted) {
-                socket.close();
-            }
+            isLate.complete(false);
         }
+    }
+
+    /** How a peer without TLS, or one that rejects our certificate, ends the handshake depends on timing. */
+    private static String describe(IOException failed) {
+        return NetworkErrors.find(failed, CertificateException.class) != null
+                ? "wrong shared key: the remote peer's certificate is not signed with this peer's shared key (--shared-key)"
+                : "the remote peer ended the TLS handshake; both peers need the same shared key (--shared-key)";
     }
 
     /** The public point that the partner has proven to own. */

@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
+
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
@@ -9,8 +12,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpTimeoutException;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.Set;
@@ -31,23 +36,17 @@ import org.slf4j.Logger;
 public final class Transport implements Links, AutoCloseable {
     private static final Logger log = Logs.of(Transport.class);
 
-    /** The greatest frame in either direction, compressed or expanded. */
-    public static final int FRAME_BYTES_MAX = 1 << 20;
-
-    private static final int CONNECT_MS_MAX = 10_000;
     private static final int BACKLOG = 1_024;
     private static final long ACCEPT_AGAIN_MS = 100;
     private static final long CLOSE_MS_MAX = 1_000;
-
-    /** Connections that were accepted and have not shown a certificate yet. */
-    private static final int GREETINGS_MAX = 256;
 
     private final Executor loop;
     private final Executor soon;
     private final @Nullable Tls tls;
     private final Logins logins;
     private @Nullable HttpClient client;
-    private final Semaphore greetings = new Semaphore(GREETINGS_MAX);
+    private final Semaphore handshakes = new Semaphore(PENDING_HANDSHAKES.intValue());
+    private final Rejections rejections = new Rejections();
     private final Set<WireLink> links = ConcurrentHashMap.newKeySet();
     private final Set<Listening> listeners = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
@@ -85,7 +84,7 @@ public final class Transport implements Links, AutoCloseable {
         this.loop = loop;
         this.soon = soon;
         this.tls = shared == null ? null : new Tls(shared, device, peerKey);
-        this.logins = new Logins(this::client, databaseId, device, peerKey);
+        this.logins = new Logins(new LoginClient(this::client, databaseId, device, peerKey));
     }
 
     /** Made when it is needed: most databases never speak to a server. */
@@ -93,7 +92,8 @@ public final class Transport implements Links, AutoCloseable {
         HttpClient made = client;
         if (made == null) {
             made = HttpClient.newBuilder()
-                    .connectTimeout(Duration.ofMillis(CONNECT_MS_MAX))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MS.value()))
                     .executor(task -> Thread.ofVirtual().name("ibid-http").start(task))
                     .build();
             client = made;
@@ -167,14 +167,11 @@ public final class Transport implements Links, AutoCloseable {
             WireLink link;
             try {
                 link = track(ServerAddress.isUrl(address) ? webSocket(address) : socket(address), true);
-            } catch (UnknownHostException unknown) {
-                onLoop(() -> dialler.failed("cannot connect to " + address + ": unknown host"));
-                return;
-            } catch (IOException failed) {
-                onLoop(() -> dialler.failed("cannot connect to " + address + ": " + failed.getMessage()));
-                return;
-            } catch (IbidException refused) {
-                onLoop(() -> dialler.failed(String.valueOf(refused.getMessage())));
+            } catch (IOException | RuntimeException failed) { // the dialer retries only when it hears of the failure
+                CONNECT_TIMEOUT_MS.observe(
+                        failed instanceof SocketTimeoutException || failed instanceof HttpTimeoutException);
+                String cause = failed instanceof IbidException ? failed.getMessage() : NetworkErrors.describe(failed);
+                onLoop(() -> dialler.failed(String.valueOf(cause)));
                 return;
             }
             if (!onLoop(() -> link.start(dialler.connected(link)))) {
@@ -187,8 +184,7 @@ public final class Transport implements Links, AutoCloseable {
         ServerAddress server = ServerAddress.parse(address);
         server.requireSafe();
         byte[] credential = logins.credential(server);
-        return WebSocketWire.dial(
-                client(), server, credential, () -> logins.refused(server, credential), FRAME_BYTES_MAX);
+        return WebSocketWire.dial(client(), server, credential, () -> logins.refused(server, credential));
     }
 
     private Wire socket(String address) throws IOException {
@@ -196,7 +192,7 @@ public final class Transport implements Links, AutoCloseable {
         Socket socket = new Socket();
         boolean connected = false;
         try {
-            socket.connect(socketAddress, CONNECT_MS_MAX);
+            socket.connect(socketAddress, CONNECT_TIMEOUT_MS.intValue());
             Wire wire = wire(socket, true);
             connected = true;
             return wire;
@@ -210,21 +206,27 @@ public final class Transport implements Links, AutoCloseable {
     private Wire wire(Socket socket, boolean dialler) throws IOException {
         Tls securing = tls;
         if (securing == null) {
-            return new SocketWire(socket, null, FRAME_BYTES_MAX);
+            return new SocketWire(socket, socket, null);
         }
         SSLSocket secured = dialler ? securing.client(socket) : securing.server(socket);
-        return new SocketWire(secured, Tls.partnerKey(secured), FRAME_BYTES_MAX);
+        return new SocketWire(socket, secured, Tls.partnerKey(secured));
     }
 
     private WireLink track(Wire wire, boolean dialler) {
-        WireLink[] self = new WireLink[1];
-        WireLink link = new WireLink(wire, dialler, loop, soon, FRAME_BYTES_MAX, () -> links.remove(self[0]));
-        self[0] = link;
+        WireLink link = new WireLink(wire, dialler, loop, soon, rejections, links::remove);
         links.add(link);
         if (closed) {
             link.cut("the database is closed");
         }
         return link;
+    }
+
+    static void closeOrWarn(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException failed) {
+            log.warn("cannot close the connection with {}: {}", socket.getRemoteSocketAddress(), failed.getMessage());
+        }
     }
 
     private boolean onLoop(Runnable task) {
@@ -268,7 +270,7 @@ public final class Transport implements Links, AutoCloseable {
         private void accept() {
             while (!server.isClosed()) {
                 try {
-                    greet(server.accept());
+                    admit(server.accept());
                 } catch (IOException failed) {
                     if (!server.isClosed() && !pause(failed)) {
                         return;
@@ -277,31 +279,41 @@ public final class Transport implements Links, AutoCloseable {
             }
         }
 
-        /** A greeting may take long, and others wait at the port. */
-        private void greet(Socket socket) throws IOException {
-            if (!greetings.tryAcquire()) {
-                socket.close();
-                return;
+        /** A TLS handshake runs on a thread of its own, since other connections wait at the port. */
+        private void admit(Socket socket) {
+            if (!isAuthenticated()) {
+                establish(socket);
+            } else if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {
+                reject(socket, PENDING_HANDSHAKES.value() + " other TLS handshakes are pending");
+            } else {
+                Thread.ofVirtual().name("ibid-accept-" + address).start(() -> {
+                    try {
+                        if (establish(socket)) {
+                            rejections.reset(socket.getInetAddress().getHostAddress());
+                        }
+                    } finally {
+                        handshakes.release();
+                    }
+                });
             }
-            Thread.ofVirtual().name("ibid-accept-" + address).start(() -> {
-                try {
-                    attach(wire(socket, false), acceptor);
-                } catch (IOException refused) {
-                    log.info(
-                            "{}: {} is not let in: {}", address, socket.getRemoteSocketAddress(), refused.getMessage());
-                    end(socket);
-                } finally {
-                    greetings.release();
-                }
-            });
         }
 
-        private void end(Socket socket) {
+        private boolean establish(Socket socket) {
             try {
-                socket.close();
-            } catch (IOException notClosed) {
-                log.warn("{}: a refused connection does not close: {}", address, notClosed.getMessage());
+                attach(wire(socket, false), acceptor);
+                return true;
+            } catch (IOException failed) {
+                reject(socket, NetworkErrors.describe(failed));
+                return false;
             }
+        }
+
+        private void reject(Socket socket, String cause) {
+            String host = socket.getInetAddress().getHostAddress();
+            if (rejections.isNew(host, cause)) {
+                log.warn("{}: rejected a connection from {}: {}", address, host, cause);
+            }
+            closeOrWarn(socket);
         }
 
         /** Too many open files, most likely: others may be freed, so the port stays open. */

@@ -1,7 +1,9 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Frames over a WebSocket that this side has dialled, one binary message each. What is not read yet is bounded by asking for one at a time. */
 final class WebSocketWire implements Wire, WebSocket.Listener {
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
+
     private static final int HEADER_BYTES_SMALL = 2;
     private static final int HEADER_BYTES_MEDIUM = 4;
     private static final int HEADER_BYTES_LARGE = 10;
@@ -26,10 +28,10 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     private static final int MASK_BYTES = 4;
 
     private final ServerAddress address;
-    private final boolean loopback;
+
     private final byte[] credential;
     private final Runnable refused;
-    private final int frameBytesMax;
+
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private byte[] partial = new byte[0];
     private volatile boolean closed;
@@ -42,28 +44,25 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
         record End(@Nullable IOException failure) implements Event {}
     }
 
-    private WebSocketWire(
-            ServerAddress address, boolean loopback, byte[] credential, Runnable refused, int frameBytesMax) {
+    private WebSocketWire(ServerAddress address, byte[] credential, Runnable refused) {
         this.address = address;
-        this.loopback = loopback;
+
         this.credential = credential;
         this.refused = refused;
-        this.frameBytesMax = frameBytesMax;
     }
 
     /**
-     * Connects. Blocks for at most ten seconds.
+     * Connects. Blocks until the upgrade has succeeded, failed or timed out.
      *
      * @param refused called when the partner does not accept the credential; must not block
      */
-    static WebSocketWire dial(
-            HttpClient client, ServerAddress address, byte[] credential, Runnable refused, int frameBytesMax)
+    static WebSocketWire dial(HttpClient client, ServerAddress address, byte[] credential, Runnable refused)
             throws IOException {
-        boolean loopback = InetAddress.getByName(address.uri().getHost()).isLoopbackAddress();
-        WebSocketWire wire = new WebSocketWire(address, loopback, credential, refused, frameBytesMax);
+
+        WebSocketWire wire = new WebSocketWire(address, credential, refused);
         try {
             wire.socket = client.newWebSocketBuilder()
-                    .connectTimeout(CONNECT_MAX)
+                    .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MS.startTimer()))
                     .buildAsync(address.uri(), wire)
                     .join();
         } catch (CompletionException e) {
@@ -90,8 +89,9 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     @Override
     public @Nullable CompletionStage<?> onBinary(WebSocket from, ByteBuffer data, boolean last) {
         int more = data.remaining();
-        if (partial.length + more > frameBytesMax) {
-            events.add(new Event.End(new FrameException("a message of more than " + frameBytesMax + " bytes")));
+        if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more)) {
+            events.add(
+                    new Event.End(new FrameException("a message of more than " + LINK_FRAME_BYTES.value() + " bytes")));
             from.abort();
             return null;
         }
@@ -210,11 +210,6 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     @Override
     public String transport() {
         return "websocket";
-    }
-
-    @Override
-    public boolean isLoopback() {
-        return loopback;
     }
 
     @Override

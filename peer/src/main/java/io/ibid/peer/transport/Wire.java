@@ -36,8 +36,6 @@ public interface Wire {
     /** {@code tcp}, {@code tls} or {@code websocket}. */
     String transport();
 
-    boolean isLoopback();
-
     /** What the greeting shows the partner; empty: nothing. */
     default byte[] credential() {
         return new byte[0];

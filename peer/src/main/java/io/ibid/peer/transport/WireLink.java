@@ -1,7 +1,14 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_WRITE_BATCH_BYTES;
+
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
+import io.ibid.core.threshold.Threshold;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,8 +33,8 @@ import org.slf4j.Logger;
  * them should not wait until one thread after another has woken: a platform thread reads there, which the system wakes itself and which
  * may borrow the loop.
  *
- * <p>Both directions are bounded. What the core queues beyond {@link #QUEUED_BYTES_MAX} shows a partner that does not read: the
- * link is cut. Frames that the loop has not taken yet stop the reading thread at {@link #UNDELIVERED_BYTES_MAX}, and so, by TCP,
+ * <p>Both directions are bounded. What the core queues beyond {@code LINK_SEND_QUEUE_BYTES} shows a partner that does not read: the
+ * link is cut. Frames that the loop has not taken yet stop the reading thread at {@code LINK_RECEIVE_QUEUE_BYTES}, and so, by TCP,
  * the partner.
  *
  * <p>Closing is in an order that lets the last frame (an ERROR, usually) arrive: write what is queued, end our stream, read until
@@ -35,11 +43,6 @@ import org.slf4j.Logger;
 final class WireLink implements Link {
     private static final Logger log = Logs.of(WireLink.class);
 
-    static final long QUEUED_BYTES_MAX = 16 << 20;
-    static final int UNDELIVERED_BYTES_MAX = 4 << 20;
-    private static final int GATHERED_BYTES_MAX = 64 << 10;
-    private static final long FLUSH_MS = 2_000;
-    private static final long LINGER_MS = 1_000;
     private static final Outgoing END = new Outgoing(new byte[0], false);
 
     private final Wire wire;
@@ -47,33 +50,37 @@ final class WireLink implements Link {
     private final String remoteAddress;
     private final Executor loop;
     private final Executor soon;
-    private final FrameCodec codec;
-    private final Runnable onEnd;
+    private final FrameCodec codec = new FrameCodec();
+    private final Consumer<WireLink> onEnd;
+    private final Rejections rejections;
 
     private final Queue<Outgoing> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean writing = new AtomicBoolean();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicLong receivedBytes = new AtomicLong();
-    private final Semaphore undelivered = new Semaphore(UNDELIVERED_BYTES_MAX);
+    private final Semaphore undelivered = new Semaphore(LINK_RECEIVE_QUEUE_BYTES.intValue());
     private final CountDownLatch written = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private @Nullable Handler handler;
     private boolean closing;
     private volatile @Nullable String reason;
+    /** Closed while reading is paused. */
+    private volatile CountDownLatch readable = new CountDownLatch(0);
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Outgoing(byte[] frame, boolean compressible) {}
 
     /** @param soon as {@code loop}, but may run a task at once in the calling thread, which must be a platform thread */
-    WireLink(Wire wire, boolean dialler, Executor loop, Executor soon, int frameBytesMax, Runnable onEnd) {
+    WireLink(
+            Wire wire, boolean dialler, Executor loop, Executor soon, Rejections rejections, Consumer<WireLink> onEnd) {
         this.wire = wire;
         this.dialler = dialler;
         this.remoteAddress = wire.remoteAddress();
         this.loop = loop;
         this.soon = soon;
-        this.codec = new FrameCodec(frameBytesMax);
+        this.rejections = rejections;
         this.onEnd = onEnd;
     }
 
@@ -89,8 +96,8 @@ final class WireLink implements Link {
         if (closing) {
             return;
         }
-        if (queuedBytes.addAndGet(frame.length) > QUEUED_BYTES_MAX) {
-            cut("more than " + QUEUED_BYTES_MAX + " bytes wait to be sent: the partner does not read");
+        if (LINK_SEND_QUEUE_BYTES.isExceededBy(queuedBytes.addAndGet(frame.length))) {
+            cut("more than " + LINK_SEND_QUEUE_BYTES.value() + " bytes wait to be sent: the partner does not read");
             return;
         }
         enqueue(new Outgoing(frame, compressible));
@@ -110,6 +117,19 @@ final class WireLink implements Link {
     }
 
     @Override
+    public void pauseReading() {
+        readable = new CountDownLatch(1);
+        if (reason != null) { // the link is ending, and the reading thread must be able to see that
+            resumeReading();
+        }
+    }
+
+    @Override
+    public void resumeReading() {
+        readable.countDown();
+    }
+
+    @Override
     public void close(String why) {
         if (closing) {
             return;
@@ -118,6 +138,7 @@ final class WireLink implements Link {
         if (reason == null) {
             reason = why;
         }
+        resumeReading();
         enqueue(END);
         Thread.ofVirtual().name("ibid-close-" + remoteAddress).start(this::closeInOrder);
     }
@@ -127,16 +148,12 @@ final class WireLink implements Link {
         if (reason == null) {
             reason = why;
         }
+        resumeReading();
         try {
             wire.close();
         } catch (IOException notClosed) {
             log.warn("{}: the connection does not close: {}", remoteAddress, notClosed.getMessage());
         }
-    }
-
-    @Override
-    public boolean isLoopback() {
-        return wire.isLoopback();
     }
 
     @Override
@@ -183,13 +200,16 @@ final class WireLink implements Link {
         try {
             do {
                 if (!writeQueued()) {
+                    if (!wire.isClosed()) {
+                        wire.finish();
+                    }
                     written.countDown(); // and no thread begins again
                     return;
                 }
                 writing.set(false);
             } while (!queue.isEmpty() && writing.compareAndSet(false, true));
         } catch (IOException failed) {
-            cut(describe(failed));
+            cut(NetworkErrors.describe(failed));
             written.countDown();
         }
     }
@@ -204,7 +224,9 @@ final class WireLink implements Link {
             }
             int length = 0;
             long taken = 0;
-            for (Outgoing next = first; next != null; next = length < GATHERED_BYTES_MAX ? takeIfThere() : null) {
+            for (Outgoing next = first;
+                    next != null;
+                    next = LINK_WRITE_BATCH_BYTES.isReachedBy(length) ? null : takeIfThere()) {
                 byte[] frame = next.compressible() ? codec.compress(next.frame()) : next.frame();
                 gathered.add(frame);
                 length += frame.length;
@@ -231,17 +253,18 @@ final class WireLink implements Link {
     }
 
     private void read() {
-        String end = "closed by the partner";
+        String end = NetworkErrors.CLOSED_BY_REMOTE;
         try {
             for (byte[] frame = wire.read(); frame != null; frame = wire.read()) {
                 receivedBytes.addAndGet(wire.bytesOf(frame));
                 deliver(codec.expand(frame));
+                readable.await();
             }
         } catch (FrameException garbage) {
-            log.warn("{}: {}; the connection is closed", remoteAddress, garbage.getMessage());
-            end = garbage.getMessage();
+            end = String.valueOf(garbage.getMessage());
+            warnOfInvalidFrame(end);
         } catch (IOException failed) {
-            end = describe(failed);
+            end = NetworkErrors.describe(failed);
         } catch (InterruptedException stopped) {
             end = "the reading thread was interrupted";
         } finally {
@@ -249,8 +272,17 @@ final class WireLink implements Link {
         }
     }
 
+    /** The failures of a dialled link are reported by its dialer. */
+    private void warnOfInvalidFrame(String cause) {
+        String host = remoteAddress.substring(0, Math.max(0, remoteAddress.lastIndexOf(':')));
+        if (!dialler && rejections.isNew(host, cause)) {
+            log.warn("{}: {}; the connection is closed", remoteAddress, cause);
+        }
+    }
+
     private void deliver(byte[] frame) throws InterruptedException {
-        int permits = Math.min(frame.length, UNDELIVERED_BYTES_MAX);
+        int permits = Math.min(frame.length, LINK_RECEIVE_QUEUE_BYTES.intValue());
+        LINK_RECEIVE_QUEUE_BYTES.observe(undelivered.availablePermits() < permits);
         undelivered.acquire(permits);
         run(dialler ? soon : loop, () -> {
             undelivered.release(permits);
@@ -260,14 +292,12 @@ final class WireLink implements Link {
         });
     }
 
+    /** Only waits, so that a remote peer that does not read cannot keep the link open. */
     private void closeInOrder() {
         try {
-            if (written.await(FLUSH_MS, TimeUnit.MILLISECONDS) && !wire.isClosed()) {
-                wire.finish();
-                ended.await(LINGER_MS, TimeUnit.MILLISECONDS);
+            if (await(written, LINK_FLUSH_MS)) {
+                await(ended, LINK_LINGER_MS);
             }
-        } catch (IOException alreadyGone) {
-            log.debug("{}: {}", remoteAddress, alreadyGone.getMessage());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } finally {
@@ -275,11 +305,15 @@ final class WireLink implements Link {
         }
     }
 
-    private void end(@Nullable String why) {
+    private static boolean await(CountDownLatch latch, Threshold timeoutMs) throws InterruptedException {
+        return !timeoutMs.observe(!latch.await(timeoutMs.value(), TimeUnit.MILLISECONDS));
+    }
+
+    private void end(String why) {
         ended.countDown();
-        cut(why == null ? "closed" : why);
+        cut(why);
         enqueue(END);
-        onEnd.run();
+        onEnd.accept(this);
         String told = reason == null ? "closed" : reason;
         onLoop(() -> {
             closing = true;
@@ -300,10 +334,5 @@ final class WireLink implements Link {
         } catch (RejectedExecutionException loopHasStopped) {
             cut("the database is closed");
         }
-    }
-
-    private static String describe(IOException failed) {
-        String message = failed.getMessage();
-        return message == null ? failed.getClass().getSimpleName() : message;
     }
 }

@@ -88,7 +88,8 @@ class SyncOverTcpTest {
             assertThat(log.lines())
                     .singleElement()
                     .asString()
-                    .startsWith("WARN 127.0.0.1:" + program.getLocalPort() + " takes connections and does not greet");
+                    .startsWith("WARN cannot connect to 127.0.0.1:" + program.getLocalPort()
+                            + ": the connection ended during the handshake");
         }
     }
 

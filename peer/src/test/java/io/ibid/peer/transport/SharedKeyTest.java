@@ -117,7 +117,7 @@ class SharedKeyTest {
                 transport(TestKeys.device(), GROUP).listen(PeerAddress.parse("127.0.0.1:0"), accepted::connected);
         transport(TestKeys.device(), TestKeys.shared(TestKeys.device()))
                 .dial(listener.address().toString(), dialled);
-        assertThat(dialled.end()).contains("cannot connect to " + listener.address());
+        assertThat(dialled.end()).contains("wrong shared key");
         assertThat(accepted.links).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -102,7 +103,7 @@ class TransportTest {
     @Test
     void frames_of_all_sizes_arrive_whole_and_in_order() throws Exception {
         Pair pair = connect();
-        int[] sizes = {2, 3, 255, 257, 258, 259, 511, 512, 513, 4096, 65_536, Transport.FRAME_BYTES_MAX};
+        int[] sizes = {2, 3, 255, 257, 258, 259, 511, 512, 513, 4096, 65_536, LINK_FRAME_BYTES.intValue()};
         loop.execute(() -> {
             for (int size : sizes) {
                 pair.dialled().send(frame(size, false), true);
@@ -119,7 +120,6 @@ class TransportTest {
         assertThat(pair.dialled().queuedBytes()).isZero();
         assertThat(pair.dialled().isDialler()).isTrue();
         assertThat(pair.accepted().isDialler()).isFalse();
-        assertThat(pair.accepted().isLoopback()).isTrue();
     }
 
     @Test
@@ -208,7 +208,7 @@ class TransportTest {
             Link link = next(accepting.links);
             loop.execute(() -> {
                 for (int i = 0; i < 40; i++) {
-                    link.send(frame(Transport.FRAME_BYTES_MAX, false), false);
+                    link.send(frame(LINK_FRAME_BYTES.intValue(), false), false);
                 }
             });
             assertThat(next(accepting.ends)).contains("the partner does not read");
@@ -225,7 +225,7 @@ class TransportTest {
             Link link = next(accepting.links);
             CountDownLatch release = new CountDownLatch(1);
             loop.execute(() -> awaitQuietly(release));
-            byte[] megabyte = new byte[4 + Transport.FRAME_BYTES_MAX];
+            byte[] megabyte = new byte[4 + LINK_FRAME_BYTES.intValue()];
             megabyte[1] = 0x10;
             Thread writer = Thread.ofVirtual().start(() -> {
                 try {
@@ -284,7 +284,7 @@ class TransportTest {
         unused.close();
         String address = "127.0.0.1:" + unused.getLocalPort();
         transport.dial(address, dialling);
-        assertThat(next(dialling.ends)).contains("cannot connect to " + address).contains("refused");
+        assertThat(next(dialling.ends)).isEqualTo("connection refused");
         transport.dial("127.0.0.1", dialling);
         assertThat(next(dialling.ends)).contains("invalid peer address \"127.0.0.1\"");
     }

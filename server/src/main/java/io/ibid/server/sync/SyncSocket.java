@@ -1,5 +1,7 @@
 package io.ibid.server.sync;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.PeerInfo;
 import io.helidon.webserver.ServerConnectionException;
@@ -7,12 +9,10 @@ import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.Wire;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -99,8 +99,8 @@ final class SyncSocket implements WsListener, Wire {
 
     private void take(BufferData data, boolean last) {
         byte[] more = data.readBytes();
-        if (partial.length + more.length > Transport.FRAME_BYTES_MAX) {
-            fail("a message of more than " + Transport.FRAME_BYTES_MAX + " bytes");
+        if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more.length)) {
+            fail("a message of more than " + LINK_FRAME_BYTES.value() + " bytes");
             return;
         }
         byte[] all = Arrays.copyOf(partial, partial.length + more.length);
@@ -257,13 +257,6 @@ final class SyncSocket implements WsListener, Wire {
     @Override
     public String transport() {
         return "websocket";
-    }
-
-    @Override
-    public boolean isLoopback() {
-        return remote().address() instanceof InetSocketAddress address
-                && address.getAddress() != null
-                && address.getAddress().isLoopbackAddress();
     }
 
     @Override

@@ -127,7 +127,7 @@ class ServerModeTest {
             });
             ditto.getSync().start();
             eventually(() -> ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
-            assertThat(told).noneMatch(line -> line.contains("trying again"));
+            assertThat(told).noneMatch(line -> line.contains("cannot connect"));
         }
     }
 

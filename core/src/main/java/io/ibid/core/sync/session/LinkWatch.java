@@ -22,8 +22,8 @@ final class LinkWatch {
 
         record Dead(String what) implements Verdict {}
 
-        /** It talks, but does not say what it must. */
-        record Rude(String what) implements Verdict {}
+        /** The handshake has not finished in time. That is no violation: the remote peer or the network may be slow. */
+        record Overdue(String what) implements Verdict {}
     }
 
     /** A frame has come. */
@@ -38,10 +38,10 @@ final class LinkWatch {
 
     Verdict look(long nowMs, boolean isGreeted, boolean isResumed) {
         if (!isGreeted && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy(nowMs - startedMs)) {
-            return new Verdict.Rude("no HELLO within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms");
+            return new Verdict.Overdue("no HELLO within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms");
         }
         if (!isResumed && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy((nowMs - startedMs) / 2)) {
-            return new Verdict.Rude(
+            return new Verdict.Overdue(
                     "no RESUME within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms after HELLO");
         }
         long silentMs = nowMs - receivedMs;

@@ -268,7 +268,7 @@ public final class Session implements Link.Handler, Conversation {
             out.forget();
         }
         switch (verdict) {
-            case LinkWatch.Verdict.Rude rude -> throw new ProtocolException(rude.what());
+            case LinkWatch.Verdict.Overdue overdue -> fail(FaultCode.BUSY, overdue.what());
             case LinkWatch.Verdict.Dead dead -> {
                 host.broken(this, dead.what());
                 end(dead.what());
@@ -388,6 +388,11 @@ public final class Session implements Link.Handler, Conversation {
     /** Both sides have said HELLO and neither has ended the session. */
     public boolean isConnected() {
         return directions != null && !ended;
+    }
+
+    /** Whether the remote peer has accepted the handshake, which it shows by sending RESUME. Stays true after the end. */
+    public boolean wasEstablished() {
+        return directions != null && directions.supply().isResumed();
     }
 
     private long now() {

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.sync;
 
+import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
+
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
@@ -17,16 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the application about each connection before it is used, in both directions. Holds back what the partner says until there is an
- * answer, and then hands it on or closes the link. Sessions know nothing of it. Loop, but for {@link #ask}.
+ * Asks the application about each connection before it is used, in both directions. Stops reading from the link until there is an
+ * answer, and then hands on the frames that had arrived or closes the link. Sessions know nothing of it. Loop, but for {@link #ask}.
  */
 public final class ConnectionGate implements Links {
     private static final Logger log = Logs.of(ConnectionGate.class);
-
-    private static final long ANSWER_MS_MAX = 10_000;
-
-    /** A partner says a few small things before it has heard from us. */
-    private static final int HELD_FRAMES_MAX = 64;
 
     private final Links links;
     private final Timers timers;
@@ -109,9 +106,7 @@ public final class ConnectionGate implements Links {
                 return;
             }
             frames.add(frame);
-            if (frames.size() > HELD_FRAMES_MAX) {
-                answer(false, "it says too much before it was answered");
-            } else if (frames.size() == 1) {
+            if (frames.size() == 1) {
                 ask(frame);
             }
         }
@@ -123,8 +118,11 @@ public final class ConnectionGate implements Links {
                 return;
             }
             peerKey = hello.peerKey();
-            patience =
-                    timers.after(ANSWER_MS_MAX, () -> answer(false, "the connection request handler did not answer"));
+            link.pauseReading();
+            patience = timers.after(CONNECTION_APPROVAL_MS.startTimer(), () -> {
+                CONNECTION_APPROVAL_MS.expired();
+                answer(false, "the connection request handler did not answer");
+            });
             question.ask(
                     peerKey,
                     link.transport(),
@@ -141,6 +139,7 @@ public final class ConnectionGate implements Links {
                 patience.cancel();
             }
             if (allowed) {
+                link.resumeReading();
                 frames.forEach(session::received);
             } else {
                 log.info("{} ({}) is not connected with: {}", peerKey, link.remoteAddress(), why);
@@ -157,6 +156,9 @@ public final class ConnectionGate implements Links {
         @Override
         public void closed(String reason) {
             answered = true;
+            if (patience != null) {
+                patience.cancel();
+            }
             frames.clear();
             session.closed(reason);
         }

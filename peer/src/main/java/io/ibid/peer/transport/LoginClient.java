@@ -1,0 +1,156 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.Logins.Login;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.Signature;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * The two HTTP requests of a login: the server hands out a challenge, and the device returns it signed with its own key, together with the
+ * user's token. See docs/http.md. Any thread; blocks.
+ */
+final class LoginClient {
+    private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+
+    private final Supplier<HttpClient> client;
+    private final String databaseId;
+    private final KeyPair device;
+    private final String peerKey;
+
+    LoginClient(Supplier<HttpClient> client, String databaseId, KeyPair device, String peerKey) {
+        this.client = client;
+        this.databaseId = databaseId;
+        this.device = device;
+        this.peerKey = peerKey;
+    }
+
+    /** See {@link Logins#login}. */
+    Login login(ServerAddress server, String provider, String token) throws IOException {
+        server.requireSafe();
+        String challenge =
+                text(send(HttpRequest.newBuilder(server.http("/auth/cert")).build()), "challenge");
+        Value.Struct request = Value.Struct.builder(6)
+                .put("databaseID", Value.of(databaseId))
+                .put("provider", Value.of(provider))
+                .put("token", Value.of(token))
+                .put("challenge", Value.of(challenge))
+                .put("signature", Value.of(sign(challenge)))
+                .put("peerKey", Value.of(peerKey))
+                .build();
+        Value.Struct response = send(HttpRequest.newBuilder(server.http("/auth/login"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(Json.write(request)))
+                .build());
+        long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
+        long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
+        Value info = response.get("clientInfo");
+        return Login.expiringIn(
+                lifeMs,
+                lifeMs,
+                text(response, "jwt"),
+                text(response, "userID"),
+                info == Value.MISSING || info == Value.NULL ? null : Json.write(info));
+    }
+
+    private Value.Struct send(HttpRequest request) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        HttpResponse<Void> response = exchange(request, bytes);
+        String status = request.uri() + " responded with HTTP status " + response.statusCode();
+        String redirect = NetworkErrors.redirect(response);
+        if (redirect != null) {
+            throw new IOException(status + redirect);
+        }
+        Value body;
+        try {
+            body = Json.parse(bytes.toByteArray());
+        } catch (MalformedException e) {
+            throw new IOException(status + " and no JSON");
+        }
+        if (response.statusCode() == UNAUTHORIZED) {
+            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server refuses the login: " + reason(body));
+        }
+        if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
+            throw new IOException(status + ": " + reason(body));
+        }
+        return struct;
+    }
+
+    /** Bounds the time and the size of the whole response. {@link HttpRequest#timeout} would cover its header only. */
+    private HttpResponse<Void> exchange(HttpRequest request, ByteArrayOutputStream body) throws IOException {
+        CompletableFuture<HttpResponse<Void>> exchange = client.get()
+                .sendAsync(
+                        request,
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                                piece -> piece.ifPresent(bytes -> append(body, bytes))));
+        try {
+            return exchange.get(LOGIN_RESPONSE_MS.startTimer(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            LOGIN_RESPONSE_MS.expired();
+            throw new IOException(
+                    "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while logging in", e);
+        } finally {
+            exchange.cancel(true);
+        }
+    }
+
+    private static void append(ByteArrayOutputStream body, byte[] bytes) {
+        if (LOGIN_RESPONSE_BYTES.isExceededBy((long) body.size() + bytes.length)) {
+            throw new IllegalStateException(
+                    "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
+        }
+        body.writeBytes(bytes);
+    }
+
+    private static String reason(Value body) {
+        return body instanceof Value.Struct struct
+                        && struct.get("error") instanceof Value.Struct error
+                        && error.get("description") instanceof Value.Text text
+                ? text.value()
+                : "no reason given";
+    }
+
+    private static String text(Value.Struct response, String field) throws IOException {
+        if (response.get(field) instanceof Value.Text text) {
+            return text.value();
+        }
+        throw new IOException("the response to the login has no " + field);
+    }
+
+    private String sign(String challenge) {
+        try {
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(device.getPrivate());
+            signature.update(challenge.getBytes(StandardCharsets.US_ASCII));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "the device key cannot sign: " + e.getMessage(), e);
+        }
+    }
+}

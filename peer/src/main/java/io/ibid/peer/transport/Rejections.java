@@ -1,0 +1,27 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_REJECTIONS;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/** Remembers which clients were rejected for which cause, so that a client that keeps retrying causes one warning. Thread-safe. */
+public final class Rejections {
+    private final SequencedSet<Rejection> known = new LinkedHashSet<>();
+
+    private record Rejection(String client, String cause) {}
+
+    /** Records a rejection, and returns whether it is the first with this cause since the client was last accepted. */
+    public synchronized boolean isNew(String client, String cause) {
+        boolean isNew = known.add(new Rejection(client, cause));
+        if (REMEMBERED_REJECTIONS.isExceededBy(known.size())) {
+            known.removeFirst();
+        }
+        return isNew;
+    }
+
+    /** Forgets the rejections of a client that was accepted. */
+    public synchronized void reset(String client) {
+        known.removeIf(rejection -> rejection.client().equals(client));
+    }
+}
