@@ -6,6 +6,10 @@ public enum StoreThreshold implements Threshold {
 
     /** The most keys in the path of a field. */
     FIELD_PATH_KEYS(Range.limit(64)),
+    /** The most actors in the version vector of a document; a deletion may exceed it. */
+    DOCUMENT_ACTORS(Range.limit(65_536)),
+    /** The most events that have cells in one document. */
+    DOCUMENT_DOTS(Range.limit(65_536)),
     /** The size of the fields that a tombstone keeps for routing, as canonical CBOR. */
     TOMBSTONE_HINT_BYTES(Range.limit(64)),
     /** UNSET of a map with more fields leaves no marker per field, and is remembered like a DELETE. */
@@ -81,6 +85,8 @@ public enum StoreThreshold implements Threshold {
 
     /** How long after opening the store first purges expired tombstones. */
     FIRST_PURGE_MS(Range.tunable(60_000, 200, 5_000)),
+    /** How long after a deletion the store recognizes stale copies of the document, although it has purged the tombstone. */
+    PURGE_RECORD_MS(Range.limit(2 * 365 * 24 * 3_600_000L)),
     /** How many commits of its chain a small peer keeps; it rejects older resume tokens. */
     KEPT_CHAIN_COMMITS(Range.tunable(65_536, 1, 100)),
     /** How many documents that the device may no longer have are evicted in one commit. */
