@@ -19,7 +19,7 @@ final class StoreFiles {
 
     /** Its write-ahead logs that are not empty. */
     static List<Path> logs(Path data) throws IOException {
-        return files(data, ".log");
+        return files(data, ".wal");
     }
 
     static long logBytes(Path data) throws IOException {

@@ -2,7 +2,53 @@ package io.ibid.core.threshold;
 
 /** Thresholds of the journal, RocksDB, the folder and its check. */
 public enum DiskThreshold implements Threshold {
-    ;
+    /** Appended entries beyond this size are written to the journal without waiting for the next fsync. */
+    JOURNAL_BUFFER_BYTES(Range.tunable(1 << 20, 256, 16 << 10)),
+
+    /** The journal moves on to another file at this size, or at half a memtable if that is less. */
+    JOURNAL_FILE_BYTES(Range.tunable(32 << 20, 16 << 10, 128 << 10)),
+
+    /** A journal file that one large commit has stretched beyond this multiple of its size is deleted instead of reused. */
+    JOURNAL_OVERSIZE_FACTOR(Range.tunable(2, 1, 2)),
+
+    /** With this many journal files a write waits for a memtable flush, which bounds the replay after a crash. */
+    JOURNAL_FILES(Range.tunable(8, 1, 3)),
+
+    /** A journal file is preallocated in growing steps of at most this size. */
+    JOURNAL_PREALLOCATION_BYTES(Range.tunable(1 << 20, 4 << 10, 16 << 10)),
+
+    /** A memtable is flushed at this size, or at that of the profile if that is less. */
+    MEMTABLE_BYTES(Range.tunable(64 << 20, 128 << 10, 512 << 10)),
+
+    /** A memtable with this many removals is flushed, because a scan steps over each of them and an SST file drops most. */
+    MEMTABLE_REMOVALS(Range.tunable(65_536, 20, 500)),
+
+    /** The removals in the memtable are counted whenever this much was written. */
+    MEMTABLE_REMOVAL_CHECK_BYTES(Range.tunable(256 << 10, 1, 16 << 10)),
+
+    /** A compaction starts another SST file at this size, or at that of the profile if that is less. */
+    SST_FILE_BYTES(Range.tunable(64 << 20, 32 << 10, 256 << 10)),
+
+    /** The search for dead data starts this long after a write, or after the store was opened. */
+    RECLAIM_DELAY_MS(Range.tunable(10_000, 20, 200)),
+
+    /** The search for dead data is postponed when more than this was written during its delay. */
+    RECLAIM_BUSY_BYTES(Range.tunable(2 << 20, 16 << 10, 256 << 10)),
+
+    /** Less dead data than this, in the journal or in the SST files, is left alone. */
+    RECLAIM_MIN_BYTES(Range.tunable(4 << 20, 32 << 10, 128 << 10)),
+
+    /** The search for dead data reads this much live data of each slice of the key space. */
+    RECLAIM_SAMPLE_BYTES(Range.tunable(128 << 10, 4 << 10, 16 << 10)),
+
+    /** A slice of the key space is compacted when this share of it is dead. */
+    RECLAIM_DEAD_PERCENT(Range.tunable(33, 10, 33)),
+
+    /** Closing a store waits this long for dead data to be reclaimed, and leaves the rest to the next process. */
+    RECLAIM_AT_CLOSE_MS(Range.tunable(1_000, 0, 20)),
+
+    /** A failed write is blamed on a full disk when less than this is free. */
+    DISK_FULL_BYTES(Range.limit(1 << 20));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

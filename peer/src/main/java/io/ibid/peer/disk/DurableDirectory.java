@@ -5,6 +5,8 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Makes the names in a directory durable: the content of a file may be on the disk and its name lost. */
 public final class DurableDirectory {
@@ -15,7 +17,7 @@ public final class DurableDirectory {
      * itself (Windows). Safe on an interrupted thread, unlike a {@code FileChannel}.
      */
     public static void sync(Path directory) throws IOException {
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (isPosix(directory)) {
             try (AsynchronousFileChannel names = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
                 names.force(true);
             }
@@ -32,12 +34,29 @@ public final class DurableDirectory {
 
     /** Creates the directory and those above it that are missing, each with a durable name. */
     public static void create(Path directory) throws IOException {
+        create(directory, new FileAttribute<?>[0]);
+    }
+
+    /** As {@link #create(Path)}; a directory that this call creates is closed to other users, but not those above it. */
+    public static void createPrivate(Path directory) throws IOException {
+        if (isPosix(directory)) {
+            create(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } else {
+            create(directory);
+        }
+    }
+
+    private static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
-        if (Files.exists(directory) || parent == null) {
+        if (Files.isDirectory(directory) || parent == null) {
             return;
         }
         create(parent);
-        Files.createDirectories(directory);
+        Files.createDirectories(directory, attributes);
         sync(parent);
+    }
+
+    private static boolean isPosix(Path directory) {
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

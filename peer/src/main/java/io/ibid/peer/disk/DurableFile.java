@@ -1,12 +1,10 @@
 package io.ibid.peer.disk;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Small files that are there whole and durably, or not at all. */
@@ -25,12 +23,10 @@ public final class DurableFile {
             Files.createFile(
                     partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(content);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
-            channel.force(true);
+        // An interrupt of this thread would close a FileChannel.
+        try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+            out.write(content);
+            out.getFD().sync();
         }
         move(partial, file);
     }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** A real directory, shared with files of others. */
 record DiskFolder(Path directory) implements Folder {
 
-    private static final Pattern NAME = Pattern.compile("journal-[0-9]+\\.log");
+    /** Earlier versions wrote {@code .log}, which invites log cleaners. */
+    private static final Pattern NAME = Pattern.compile("journal-[0-9]+\\.(wal|log)");
 
     @Override
     public List<String> names() throws IOException {

@@ -1,9 +1,12 @@
 package io.ibid.peer.journal;
 
+import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * disk slower. Entries that have found their {@link Home} for good are not needed any more, and their file is written again from its
  * beginning. After a failure nobody knows what the disk holds: all later calls fail.
  *
- * <p>Thread-safe; who appends waits for no disk unless a megabyte waits already.
+ * <p>Thread-safe; who appends waits for no disk unless {@code JOURNAL_BUFFER_BYTES} wait already.
  */
 public final class Journal implements AutoCloseable {
 
@@ -24,6 +27,23 @@ public final class Journal implements AutoCloseable {
 
         /** Brings there what was appended so far. */
         void settle();
+
+        Lengths lengths();
+    }
+
+    /**
+     * A durable record, kept outside the journal, of its files and their least lengths. Without it a file that was cut off or deleted
+     * would look like a journal that ends there. Thread-safe.
+     */
+    public interface Lengths {
+        /** The noted lengths by file name. */
+        Map<String, Long> noted();
+
+        /** Records durably that a file has this length. Costs nothing when that is known already. */
+        void note(String file, long length) throws IOException;
+
+        /** Records durably that these files are about to be deleted. */
+        void forget(Collection<String> files) throws IOException;
     }
 
     /** Takes entries that an earlier process has left. */
@@ -31,8 +51,6 @@ public final class Journal implements AutoCloseable {
         /** @param position behind the entry */
         void entry(byte[] entry, long position);
     }
-
-    private static final int WAITING_BYTES_MAX = 1 << 20;
 
     private final Folder folder;
     private final Home home;
@@ -63,16 +81,15 @@ public final class Journal implements AutoCloseable {
      * A journal in a directory, which it may share with files of others. {@link #recover} follows.
      *
      * @param fileBytes about how long its files are; a single entry may be longer
-     * @param filesMax when there are so many of them, a sync waits until the oldest is not needed any more
      */
-    public Journal(Path directory, long fileBytes, int filesMax, Home home) {
-        this(new DiskFolder(directory), fileBytes, filesMax, home);
+    public Journal(Path directory, long fileBytes, Home home) {
+        this(new DiskFolder(directory), fileBytes, home);
     }
 
-    Journal(Folder folder, long fileBytes, int filesMax, Home home) {
+    Journal(Folder folder, long fileBytes, Home home) {
         this.folder = folder;
         this.home = home;
-        this.segments = new Segments(folder, fileBytes, filesMax, home);
+        this.segments = new Segments(folder, fileBytes, home);
     }
 
     /**
@@ -80,14 +97,28 @@ public final class Journal implements AutoCloseable {
      *
      * @return false: before the first {@link #append}, the home must keep {@link #next} as the position up to which it has everything,
      *     and then {@link #clear} must be called
-     * @throws io.ibid.core.error.IbidException {@code store/corrupt}, naming file and byte, when something is damaged
+     * @throws io.ibid.core.error.IbidException {@code store/corrupt}, naming the file, when one is damaged, too short or missing
      */
     public boolean recover(Replay replay) throws IOException {
         long settled = home.settled();
-        Remains remains = Remains.read(folder);
-        remains.replay(settled, replay);
+        Remains remains = Remains.read(folder, home.lengths().noted(), settled);
+        remains.requireWhole();
+        remains.replay(replay);
         restart(Math.max(Block.boundary(settled), remains.behind()));
         return remains.isEmpty() && next() == settled;
+    }
+
+    /**
+     * Hands on the entries of a journal that may be damaged, from a position up to the first block that is missing. Changes no file.
+     *
+     * @param lengths as {@link Lengths#noted}
+     * @return one sentence for each damaged file, and one for what was dropped
+     */
+    public static List<String> salvage(Path directory, Map<String, Long> lengths, long position, Replay replay)
+            throws IOException {
+        Remains remains = Remains.read(new DiskFolder(directory), lengths, position);
+        remains.replay(replay);
+        return remains.losses();
     }
 
     /** The position from which entries go on after {@link #clear}. */
@@ -95,13 +126,19 @@ public final class Journal implements AutoCloseable {
         return Block.boundary(end);
     }
 
-    /** Deletes all files, because everything in them is at home, and so is the position {@link #next}. */
+    /** Deletes all files, because everything in them is at home, and so is the position {@link #next}. No append may run beside it. */
     public void clear() throws IOException {
-        segments.close();
-        for (String file : folder.names()) {
-            folder.delete(file);
+        synchronized (syncing) {
+            synchronized (writing) {
+                segments.close();
+                List<String> files = folder.names();
+                home.lengths().forget(files);
+                for (String file : files) {
+                    folder.delete(file);
+                }
+                restart(next());
+            }
         }
-        restart(next());
     }
 
     private synchronized void restart(long position) {
@@ -125,7 +162,7 @@ public final class Journal implements AutoCloseable {
             waitingBytes += entry.length;
             end += Framing.lengthBytes(entry.length) + entry.length;
             position = end;
-            isMuch = waitingBytes > WAITING_BYTES_MAX;
+            isMuch = DiskThreshold.JOURNAL_BUFFER_BYTES.isExceededBy(waitingBytes);
         }
         if (isMuch) {
             write();

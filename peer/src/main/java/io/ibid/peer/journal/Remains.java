@@ -1,12 +1,15 @@
 package io.ibid.peer.journal;
 
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.Damage;
 import io.ibid.peer.journal.Folder.Sheet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,33 +32,54 @@ final class Remains {
 
     private final Folder folder;
     private final List<Run> runs = new ArrayList<>();
+    /** The first fault of each damaged file, by its name. */
+    private final SortedMap<String, String> faults = new TreeMap<>();
+    /** Where the entries begin that are not at home. */
+    private final long position;
+
     private boolean isEmpty = true;
     /** All blocks before it were once on the disk. */
     private long certain;
 
-    private Remains(Folder folder) {
+    private Remains(Folder folder, long position) {
         this.folder = folder;
+        this.position = position;
     }
 
-    /** @throws IbidException {@code store/corrupt} when a block is damaged */
-    static Remains read(Folder folder) throws IOException {
-        Remains remains = new Remains(folder);
-        for (String file : folder.names()) {
+    /**
+     * @param lengths the files that must be there, with their least lengths
+     * @param position where the entries begin that are not at home
+     */
+    static Remains read(Folder folder, Map<String, Long> lengths, long position) throws IOException {
+        Remains remains = new Remains(folder, position);
+        List<String> files = folder.names();
+        for (String file : lengths.keySet()) {
+            if (!files.contains(file)) {
+                remains.fault(file, "is missing");
+            }
+        }
+        for (String file : files) {
             remains.isEmpty = false;
             try (Sheet sheet = folder.open(file)) {
-                remains.read(file, sheet);
+                long length = remains.read(file, sheet);
+                if (length < lengths.getOrDefault(file, 0L)) {
+                    remains.fault(file, "has lost its end: it has " + length + " of " + lengths.get(file) + " bytes");
+                }
             }
         }
         remains.runs.sort(Comparator.comparingLong(Run::first));
+        remains.findForgottenBlock();
         return remains;
     }
 
-    private void read(String file, Sheet sheet) throws IOException {
+    /** Returns the length of the file. */
+    private long read(String file, Sheet sheet) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         CRC32C crc = new CRC32C();
         Run run = new Run(file, 0, 0, 0);
         int length = piece.length;
-        for (long start = 0; length == piece.length; start += length) {
+        long start = 0;
+        for (; length == piece.length; start += length) {
             length = sheet.read(start, piece);
             for (int at = 0; at + Block.BYTES <= length; at += Block.BYTES) {
                 if (Block.isWhole(piece, at, crc)) {
@@ -67,11 +91,12 @@ final class Remains {
                     }
                     run = new Run(file, run.at, run.first, number + 1);
                 } else if (!Block.isBlank(piece, at)) {
-                    throw damaged(file, start + at);
+                    fault(file, "is damaged at byte " + (start + at));
                 }
             }
         }
         add(run);
+        return start;
     }
 
     private void add(Run run) {
@@ -90,33 +115,61 @@ final class Remains {
         return runs.isEmpty() ? 0 : runs.getLast().behind * Block.CONTENT_BYTES;
     }
 
-    /** Hands on the whole entries from {@code position} on. */
-    void replay(long position, Journal.Replay replay) throws IOException {
-        long missing = position / Block.CONTENT_BYTES;
-        for (Run run : runs) {
-            if (run.first <= missing && missing < run.behind) {
-                missing = run.behind;
-            }
-        }
-        if (missing < certain) {
-            throw lost(missing);
-        }
-        try (Entries entries = new Entries(folder, runs, position, missing)) {
+    /** Hands on the whole entries before the first missing block. */
+    void replay(Journal.Replay replay) throws IOException {
+        try (Entries entries = new Entries(folder, runs, position, firstMissing())) {
             for (byte[] entry = entries.next(); entry != null; entry = entries.next()) {
                 replay.entry(entry, entries.position());
             }
         }
     }
 
-    /** A block was on the disk and is not there any more: its place is in front of those that follow. */
-    private IbidException lost(long number) {
-        Run next = runs.stream().filter(run -> run.first > number).findFirst().orElseThrow();
-        return damaged(next.file, Math.max(0, next.at - (next.first - number) * Block.BYTES));
+    private long firstMissing() {
+        long missing = position / Block.CONTENT_BYTES;
+        for (Run run : runs) {
+            if (run.first <= missing && missing < run.behind) {
+                missing = run.behind;
+            }
+        }
+        return missing;
     }
 
-    private IbidException damaged(String file, long at) {
-        return new IbidException(
-                ErrorCode.STORE_CORRUPT,
-                "cannot open the store " + folder + ": the file " + file + " is damaged at byte " + at);
+    /** Looks for a block that was on the disk and is not there any more: its place is in front of those that follow. */
+    private void findForgottenBlock() {
+        long missing = firstMissing();
+        if (missing < certain && faults.isEmpty()) {
+            Run next =
+                    runs.stream().filter(run -> run.first > missing).findFirst().orElseThrow();
+            fault(next.file, "is damaged at byte " + Math.max(0, next.at - (next.first - missing) * Block.BYTES));
+        }
+    }
+
+    private void fault(String file, String what) {
+        faults.putIfAbsent(file, "the file " + file + " " + what);
+    }
+
+    /** @throws IbidException {@code store/corrupt}, naming the first damaged file */
+    void requireWhole() {
+        if (!faults.isEmpty()) {
+            throw Damage.atOpening(folder, faults.firstEntry().getValue());
+        }
+    }
+
+    /** What is damaged, and what {@link #replay} leaves out for that reason. */
+    List<String> losses() {
+        List<String> losses = new ArrayList<>(faults.values());
+        if (!losses.isEmpty()) {
+            long missing = firstMissing();
+            long blocks = runs.stream()
+                    .filter(run -> run.first > missing)
+                    .mapToLong(run -> run.behind - run.first)
+                    .sum();
+            losses.add(
+                    blocks > 0
+                            ? "dropped the commits from the damage of the journal on: " + blocks * Block.BYTES
+                                    + " bytes follow it"
+                            : "dropped any commits in the damaged or missing part of the journal; no commit follows it");
+        }
+        return losses;
     }
 }

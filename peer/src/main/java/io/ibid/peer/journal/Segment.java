@@ -1,5 +1,6 @@
 package io.ibid.peer.journal;
 
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.journal.Folder.Sheet;
 import java.io.IOException;
 import java.util.Arrays;
@@ -14,7 +15,6 @@ final class Segment {
     static final int PAGE_BYTES = 4 << 10;
 
     private static final int AHEAD_BYTES_MIN = 64 << 10;
-    private static final int AHEAD_BYTES_MAX = 1 << 20;
     private static final byte[] ZEROS = new byte[AHEAD_BYTES_MIN];
 
     private final Folder folder;
@@ -23,7 +23,8 @@ final class Segment {
     private final long bytesMax;
     private boolean isNew = true;
     private long used;
-    private long filled;
+    /** The length of the file. Volatile for {@link #force}, which runs beside writes. */
+    private volatile long filled;
     /** The position at which the next segment begins; known once there is one. */
     long behind;
 
@@ -39,13 +40,17 @@ final class Segment {
         this.bytesMax = bytesMax;
     }
 
+    String name() {
+        return name;
+    }
+
     boolean isFull() {
-        return used >= bytesMax;
+        return DiskThreshold.JOURNAL_FILE_BYTES.observe(used >= bytesMax);
     }
 
     /** True when something uncommonly large has made it so long that it should not be kept. */
     boolean isOversized() {
-        return filled > 2 * bytesMax;
+        return DiskThreshold.JOURNAL_OVERSIZE_FACTOR.isExceededBy(Math.ceilDiv(filled, bytesMax));
     }
 
     /** Goes back to its beginning. */
@@ -67,13 +72,13 @@ final class Segment {
     }
 
     private void fillAhead() {
-        long step = Math.clamp(3 * filled, AHEAD_BYTES_MIN, AHEAD_BYTES_MAX);
-        long end = Math.min(filled + step, bytesMax);
+        long step = DiskThreshold.JOURNAL_PREALLOCATION_BYTES.cap(Math.max(3 * filled, AHEAD_BYTES_MIN));
+        long end = Math.min(filled + step, bytesMax) / PAGE_BYTES * PAGE_BYTES;
         try {
-            while (filled < end) {
-                int length = (int) Math.min(ZEROS.length, end - filled);
-                sheet.write(filled, ZEROS, length);
-                filled += length;
+            for (long at = filled; at < end; at += ZEROS.length) {
+                int length = (int) Math.min(ZEROS.length, end - at);
+                sheet.write(at, ZEROS, length);
+                filled = at + length;
             }
         } catch (IOException noRoom) {
             // Only speed is lost. When there is no room for the next entries either, their own write says so.
@@ -81,13 +86,15 @@ final class Segment {
         }
     }
 
-    /** Returns once everything is on disk that was written before. */
-    void force() throws IOException {
+    /** Returns once everything is on disk that was written before, with a length that the file keeps from now on. */
+    long force() throws IOException {
+        long length = filled;
         sheet.force();
         if (isNew) {
             folder.force();
             isNew = false;
         }
+        return length;
     }
 
     void close() throws IOException {

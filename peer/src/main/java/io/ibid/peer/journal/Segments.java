@@ -1,9 +1,11 @@
 package io.ibid.peer.journal;
 
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.journal.Journal.Home;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a journal under way, which take turns. For whoever writes. */
@@ -11,7 +13,6 @@ final class Segments {
 
     private final Folder folder;
     private final long fileBytes;
-    private final int filesMax;
     private final Home home;
     /** Oldest first. */
     private final Deque<Segment> full = new ArrayDeque<>();
@@ -19,10 +20,9 @@ final class Segments {
     private @Nullable Segment current;
     private int made;
 
-    Segments(Folder folder, long fileBytes, int filesMax, Home home) {
+    Segments(Folder folder, long fileBytes, Home home) {
         this.folder = folder;
         this.fileBytes = fileBytes;
-        this.filesMax = filesMax;
         this.home = home;
     }
 
@@ -47,7 +47,7 @@ final class Segments {
 
     private Segment next() throws IOException {
         Segment oldest = full.getFirst();
-        if (full.size() >= filesMax && home.settled() < oldest.behind) {
+        if (DiskThreshold.JOURNAL_FILES.isReachedBy(full.size()) && home.settled() < oldest.behind) {
             home.settle();
         }
         if (home.settled() < oldest.behind) {
@@ -55,6 +55,7 @@ final class Segments {
         }
         full.removeFirst();
         if (oldest.isOversized()) {
+            home.lengths().forget(List.of(oldest.name()));
             oldest.delete();
             return make();
         }
@@ -63,13 +64,13 @@ final class Segments {
     }
 
     private Segment make() throws IOException {
-        return new Segment(folder, "journal-" + ++made + ".log", fileBytes);
+        return new Segment(folder, "journal-" + ++made + ".wal", fileBytes);
     }
 
     /** Returns once everything that was written is on disk. */
     void force() throws IOException {
         if (current != null) {
-            current.force();
+            home.lengths().note(current.name(), current.force());
         }
     }
 

@@ -2,6 +2,8 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.Damage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -14,12 +16,9 @@ final class Failures {
 
     private static final Pattern FILE = Pattern.compile("([0-9]{6,}\\.(?:sst|ldb|log)|MANIFEST-[0-9]+|CURRENT)");
 
-    /** Less than this left on a disk is nothing. */
-    private static final long FULL_BYTES = 1 << 20;
-
-    /** For whoever finds the message in a log, at the moment when it is needed. */
-    private static final String REMEDY =
-            "; export what can still be read, then restore the folder from a backup, or let the partners fill a new one";
+    /** RocksDB has no status for a lock that is taken: these are its messages on POSIX and on Windows. */
+    private static final Pattern LOCKED =
+            Pattern.compile("While lock file|lock hold by current process|Failed to create lock file");
 
     private Failures() {}
 
@@ -28,15 +27,16 @@ final class Failures {
         Status status = cause.getStatus();
         Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
         String message = String.valueOf(cause.getMessage());
-        if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(message)) {
+        // The user chooses the path, so no word in it may count.
+        String words = message.replace(directory.toString(), "");
+        if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(words)) {
             return new IbidException(
                     ErrorCode.STORE_CORRUPT,
-                    "cannot " + action + " the store " + directory + ": " + file(message) + " is damaged (" + message
-                            + ")" + REMEDY,
+                    "cannot " + action + " the store " + directory + ": " + file(words) + " is damaged (" + message
+                            + ")" + Damage.REMEDY,
                     cause);
         }
-        if (code == Status.Code.IOError
-                && message.toLowerCase(java.util.Locale.ROOT).contains("lock")) {
+        if (code == Status.Code.IOError && LOCKED.matcher(words).find()) {
             return new IbidException(
                     ErrorCode.STORE_DIRECTORY_LOCKED,
                     "cannot " + action + " the store " + directory + ": it is open elsewhere (" + message + ")",
@@ -57,7 +57,10 @@ final class Failures {
     /** @param action as in {@link #of(Path, String, RocksDBException)} */
     static IbidException of(Path directory, String action, IOException cause) {
         // The system's message is in the user's language.
-        String reason = directory.toFile().getUsableSpace() < FULL_BYTES ? "the disk is full: " : "";
+        String reason =
+                DiskThreshold.DISK_FULL_BYTES.isReachedBy(directory.toFile().getUsableSpace())
+                        ? ""
+                        : "the disk is full: ";
         return new IbidException(
                 ErrorCode.STORE_BACKEND,
                 "cannot " + action + " the store " + directory + ": " + reason + cause.getMessage(),

@@ -20,75 +20,42 @@ import org.rocksdb.WriteOptions;
  * position behind it in the journal, so that the files themselves say what is in them: at the next opening, exactly the entries behind
  * that position are written again. Each once, because a key that is removed once must have been put once.
  */
-final class JournalledWrites implements Journal.Home, AutoCloseable {
-
-    /** How many files the journal may have. They are half as long as a memory table: their sum bounds what is replayed after a crash. */
-    private static final int FILES_MAX = 8;
-
-    /**
-     * A reader steps over each key that was removed in the memory table, about 0.2 µs for one. A file has neither the key nor its removal,
-     * so with this many the table becomes a file, however much room it has left.
-     */
-    private static final long REMOVALS_MAX = 65_536;
-
-    private static final long COUNT_EVERY_BYTES = 256 << 10;
+final class JournalledWrites implements Writes, Journal.Home {
 
     private final Path directory;
     private final RocksDB database;
     private final WriteOptions unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
-    private final FlushOptions inBackground =
-            new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
-    private final ManifestMark manifest;
+    private final FileLengths lengths;
     private final Journal journal;
-    private final long begin;
-    /** What RocksDB's files held when the manifest was marked last. */
+    /** The position of the last checkpoint. */
+    private long checkpointed;
+    /** What RocksDB's files held when the manifest's length was noted last. */
     private volatile long marked = -1;
 
-    /** The position in the journal at which removals were counted last. */
-    private long counted;
-
     /** Brings in what the journal holds of earlier processes. */
-    JournalledWrites(Path directory, RocksDB database, Settings settings, ManifestMark manifest) throws IOException {
+    JournalledWrites(Path directory, RocksDB database, Settings settings, FileLengths lengths) throws IOException {
         this.directory = directory;
         this.database = database;
         this.unlogged = settings.unlogged;
-        this.manifest = manifest;
-        this.journal = new Journal(directory, settings.profile.writeBufferBytes / 2, FILES_MAX, this);
+        this.lengths = lengths;
+        this.journal = new Journal(directory, settings.journalFileBytes, this);
         try {
             if (!journal.recover(this::apply)) {
                 settleAll();
             }
-            begin = journal.next();
+            checkpointed = journal.next();
         } catch (IOException | RuntimeException cause) {
             close();
             throw cause;
         }
     }
 
-    /**
-     * For one thread at a time, or else the two would disagree about the order.
-     *
-     * @param batch in RocksDB's form
-     */
-    synchronized void write(byte[] batch) throws IOException {
-        long position = journal.append(batch);
-        apply(batch, position);
-        if (position - counted >= COUNT_EVERY_BYTES) {
-            counted = position;
-            boundRemovals();
-        }
-    }
-
-    private void boundRemovals() {
-        try {
-            if (database.getLongProperty("rocksdb.num-deletes-active-mem-table") >= REMOVALS_MAX) {
-                database.flush(inBackground);
-            }
-        } catch (RocksDBException cause) {
-            throw Failures.of(directory, "flush", cause);
-        }
+    /** For one thread at a time, or else the journal and RocksDB would disagree about the order. */
+    @Override
+    public synchronized void write(byte[] batch) throws IOException {
+        apply(batch, journal.append(batch));
     }
 
     private void apply(byte[] entry, long position) {
@@ -102,12 +69,24 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
         }
     }
 
-    void sync() throws IOException {
+    @Override
+    public void sync() throws IOException {
         journal.sync();
     }
 
-    long syncs() {
+    @Override
+    public long syncs() {
         return journal.syncs();
+    }
+
+    @Override
+    public long journalBytes() {
+        return lengths.noted().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    @Override
+    public Journal.Lengths lengths() {
+        return lengths;
     }
 
     @Override
@@ -116,7 +95,7 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
             byte[] stored = database.get(onlyFiles, Reserved.POSITION);
             long position = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
             if (position > marked) {
-                manifest.renew(); // before the journal lets go of it
+                lengths.noteManifest(); // before the journal lets go of it
                 marked = position;
             }
             return position;
@@ -136,17 +115,18 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
         }
     }
 
-    /** Writes everything to RocksDB's files and leaves no journal. */
-    void finish() throws IOException {
-        if (journal.next() != begin) {
+    @Override
+    public synchronized void checkpoint() throws IOException {
+        if (journal.next() != checkpointed) {
             settleAll();
+            checkpointed = journal.next();
         }
     }
 
     private void settleAll() throws IOException {
         apply(BatchForm.of(new Batch()), journal.next());
         settle();
-        manifest.renew();
+        lengths.noteManifest();
         journal.clear();
     }
 
@@ -154,8 +134,7 @@ final class JournalledWrites implements Journal.Home, AutoCloseable {
     @Override
     public void close() throws IOException {
         try (onlyFiles;
-                untilDone;
-                inBackground) {
+                untilDone) {
             journal.close();
         }
     }

@@ -2,13 +2,13 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.Damage;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -43,16 +43,18 @@ final class LogCheck {
     private static final Pattern MANIFEST = Pattern.compile("MANIFEST-[0-9]+");
 
     private final Path file;
-    private final FileChannel channel;
+    /** Not a {@code FileChannel}, which an interrupt of the opening thread would close. */
+    private final RandomAccessFile content;
+
     private final long fileBytes;
     private final LogChecksum checksum = new LogChecksum();
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private long blockStart;
 
-    private LogCheck(Path file, FileChannel channel) throws IOException {
+    private LogCheck(Path file, RandomAccessFile content) throws IOException {
         this.file = file;
-        this.channel = channel;
-        fileBytes = channel.size();
+        this.content = content;
+        fileBytes = content.length();
     }
 
     /**
@@ -63,11 +65,12 @@ final class LogCheck {
     static void check(Path directory) {
         try {
             if (Files.exists(directory.resolve("CURRENT"))) {
-                String manifest = ManifestMark.current(directory);
+                String manifest = FileLengths.currentManifest(directory);
                 if (!MANIFEST.matcher(manifest).matches()) {
-                    throw new IbidException(
-                            ErrorCode.STORE_CORRUPT,
-                            "cannot open the store " + directory + ": the file CURRENT is damaged");
+                    throw Damage.atOpening(directory, "the file CURRENT is damaged");
+                }
+                if (!Files.isRegularFile(directory.resolve(manifest))) {
+                    throw Damage.atOpening(directory, "the file " + manifest + " is missing");
                 }
                 checkFile(directory.resolve(manifest));
             }
@@ -86,11 +89,8 @@ final class LogCheck {
     }
 
     private static void checkFile(Path log) throws IOException {
-        if (!Files.isRegularFile(log)) {
-            return; // RocksDB names what is missing.
-        }
-        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            new LogCheck(log, channel).checkBlocks();
+        try (RandomAccessFile content = new RandomAccessFile(log.toFile(), "rw")) {
+            new LogCheck(log, content).checkBlocks();
         }
     }
 
@@ -108,8 +108,8 @@ final class LogCheck {
                 }
                 if (!fits || type(position) > TYPE_MAX || !isIntact(position, length)) {
                     if (endsInZeros(position, length)) {
-                        channel.truncate(blockStart + position);
-                        channel.force(true);
+                        content.setLength(blockStart + position);
+                        content.getFD().sync();
                         return;
                     }
                     throw damaged(position);
@@ -198,17 +198,15 @@ final class LogCheck {
     }
 
     private void read(ByteBuffer buffer, long from) throws IOException {
-        while (buffer.hasRemaining() && from + buffer.position() < fileBytes) {
-            if (channel.read(buffer, from + buffer.position()) < 0) {
-                return;
-            }
-        }
+        int length = (int) Math.min(buffer.remaining(), fileBytes - from);
+        content.seek(from);
+        content.readFully(buffer.array(), buffer.arrayOffset(), length);
+        buffer.position(length);
     }
 
     private IbidException damaged(int position) {
-        return new IbidException(
-                ErrorCode.STORE_CORRUPT,
-                "cannot open the store " + file.getParent() + ": the file " + file.getFileName()
-                        + " is damaged at byte " + (blockStart + position));
+        return Damage.atOpening(
+                String.valueOf(file.getParent()),
+                "the file " + file.getFileName() + " is damaged at byte " + (blockStart + position));
     }
 }

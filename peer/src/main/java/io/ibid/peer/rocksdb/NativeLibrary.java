@@ -1,16 +1,20 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.env.Logs;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.net.URLConnection;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
@@ -21,8 +25,8 @@ import org.slf4j.Logger;
  *
  * <p>RocksDB's own loader inflates 17 MB into a new temporary file at every start, which costs more than opening a database. Here the
  * file stays in the user's cache directory. Concurrent starts are safe: each writes a file of its own and renames it into place, and
- * a file of the wrong size (a full disk, say) is replaced. The directory is the user's alone, or else another user could plant code. When
- * no such directory can be had, RocksDB's own loader is used.
+ * a file with another CRC than the jar's entry is replaced. The directory is the user's alone, or else another user could plant code.
+ * Whenever the cached file cannot be had or loaded (no home, a noexec mount, a second class loader), RocksDB's own loader is used.
  */
 final class NativeLibrary {
 
@@ -38,23 +42,28 @@ final class NativeLibrary {
     /** Idempotent; safe from several threads. */
     static synchronized void load() {
         if (!isLoaded) {
-            loadFirst();
-            isLoaded = true;
+            // RocksDB waits for a child process to tell the C library, and would swallow an interrupt.
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                loadFirst();
+                isLoaded = true;
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
         }
     }
 
     private static void loadFirst() {
-        Path directory;
         try {
-            directory = unpack(cacheDirectory());
-        } catch (IOException | UnsupportedOperationException cause) {
+            RocksDB.loadLibrary(List.of(unpack(cacheDirectory()).toString()));
+        } catch (IOException | UnsupportedOperationException | InvalidPathException | UnsatisfiedLinkError cause) {
             LOG.warn(
-                    "RocksDB's native library is unpacked at every start, because it cannot be kept: {}",
+                    "RocksDB's native library is unpacked to a temporary file, because the cached one cannot be used: {}",
                     cause.toString());
             RocksDB.loadLibrary();
-            return;
         }
-        RocksDB.loadLibrary(List.of(directory.toString()));
     }
 
     /** The directory that holds the library, under the name that {@link RocksDB#loadLibrary(List)} looks for. */
@@ -62,37 +71,32 @@ final class NativeLibrary {
         String resource = resourceName();
         // RocksDB asks for this name, with the "jni" twice, when it is given a directory.
         String fileName = Environment.getJniLibraryFileName("rocksdbjni");
-        Path directory = cache.resolve("rocksdb-" + version());
+        long expected = checksum(resource);
+        Path directory = cache.toAbsolutePath().resolve("rocksdb-" + Long.toHexString(expected));
         Path library = directory.resolve(fileName);
         createPrivate(directory);
-        long expected = size(resource);
-        if (Files.isRegularFile(library) && Files.size(library) == expected) {
+        if (isIntact(library, expected)) {
             return directory;
         }
         Path unpacked = Files.createTempFile(directory, fileName, ".tmp");
         try {
-            try (InputStream in = open(resource)) {
+            // No fsync: the next start replaces a file that a power cut has damaged.
+            try (InputStream in = url(resource).openStream()) {
                 Files.copy(in, unpacked, StandardCopyOption.REPLACE_EXISTING);
-            }
-            // A rename that survives a power cut which the content does not would leave a library full of zeros.
-            try (FileChannel channel = FileChannel.open(unpacked, StandardOpenOption.WRITE)) {
-                channel.force(true);
             }
             Files.move(unpacked, library, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException cause) {
             Files.deleteIfExists(unpacked);
             // Windows refuses to replace a library that another process has loaded; then that one is whole.
-            if (!Files.isRegularFile(library) || Files.size(library) != expected) {
+            if (!isIntact(library, expected)) {
                 throw cause;
             }
         }
         return directory;
     }
 
-    private static String version() {
-        Package rocks = RocksDB.class.getPackage();
-        String version = rocks.getImplementationVersion();
-        return version == null ? Long.toString(size(resourceName())) : version;
+    private static boolean isIntact(Path library, long expected) throws IOException {
+        return Files.isRegularFile(library) && checksum(new FileInputStream(library.toFile())) == expected;
     }
 
     /** The library for this system and C library, or for the usual C library where there is only that one. */
@@ -102,23 +106,31 @@ final class NativeLibrary {
         return RocksDB.class.getClassLoader().getResource(name) == null && fallback != null ? fallback : name;
     }
 
-    private static InputStream open(String resource) throws IOException {
-        InputStream in = RocksDB.class.getClassLoader().getResourceAsStream(resource);
-        if (in == null) {
+    private static URL url(String resource) throws IOException {
+        URL url = RocksDB.class.getClassLoader().getResource(resource);
+        if (url == null) {
             throw new IOException("RocksDB has no library " + resource + " for this system");
         }
-        return in;
+        return url;
     }
 
-    private static long size(String resource) {
-        var url = RocksDB.class.getClassLoader().getResource(resource);
-        if (url == null) {
-            return -1;
-        }
-        try {
-            return url.openConnection().getContentLengthLong();
-        } catch (IOException cause) {
-            return -1;
+    /** The CRC-32 of a resource. A jar has it in its directory, which spares inflating the entry. */
+    private static long checksum(String resource) throws IOException {
+        URLConnection connection = url(resource).openConnection();
+        long listed =
+                connection instanceof JarURLConnection jar ? jar.getJarEntry().getCrc() : -1;
+        return listed >= 0 ? listed : checksum(connection.getInputStream());
+    }
+
+    /** Closes the stream. */
+    private static long checksum(InputStream content) throws IOException {
+        try (content) {
+            CRC32 crc = new CRC32();
+            byte[] piece = new byte[64 << 10];
+            for (int length = content.read(piece); length >= 0; length = content.read(piece)) {
+                crc.update(piece, 0, length);
+            }
+            return crc.getValue();
         }
     }
 
@@ -139,22 +151,29 @@ final class NativeLibrary {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private static Path cacheDirectory() {
+    private static Path cacheDirectory() throws IOException {
         String chosen = System.getProperty(CACHE_PROPERTY);
         if (chosen != null) {
             return Path.of(chosen);
         }
-        Path home = Path.of(System.getProperty("user.home", "."));
         String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
         if (system.startsWith("mac")) {
-            return home.resolve("Library/Caches/ibid");
+            return home().resolve("Library/Caches/ibid");
         }
         if (system.startsWith("windows")) {
             String local = environment("LOCALAPPDATA");
-            return (local == null ? home.resolve("AppData\\Local") : Path.of(local)).resolve("ibid");
+            return (local == null ? home().resolve("AppData\\Local") : Path.of(local)).resolve("ibid");
         }
         String cache = environment("XDG_CACHE_HOME");
-        return (cache == null ? home.resolve(".cache") : Path.of(cache)).resolve("ibid");
+        return (cache == null ? home().resolve(".cache") : Path.of(cache)).resolve("ibid");
+    }
+
+    private static Path home() throws IOException {
+        Path home = Path.of(System.getProperty("user.home", "?")); // the JDK says ? for a user without a home
+        if (!home.isAbsolute()) {
+            throw new IOException("the user has no home directory");
+        }
+        return home;
     }
 
     private static @Nullable String environment(String name) {

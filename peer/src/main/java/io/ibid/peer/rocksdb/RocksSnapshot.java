@@ -47,7 +47,15 @@ final class RocksSnapshot implements Snapshot {
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         gate.enter();
         try {
-            return database.multiGetAsList(pointReads, keys);
+            List<byte @Nullable []> values = new ArrayList<>(database.multiGetAsList(pointReads, keys));
+            for (int i = 0; i < keys.size(); i++) {
+                // The lookup of several keys also answers null for a key that it failed to read; that of one key
+                // throws.
+                if (values.get(i) == null && database.keyMayExist(pointReads, keys.get(i), null)) {
+                    values.set(i, database.get(pointReads, keys.get(i)));
+                }
+            }
+            return values;
         } catch (RocksDBException cause) {
             throw storage.failure("read", cause);
         } finally {

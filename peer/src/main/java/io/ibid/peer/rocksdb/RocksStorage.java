@@ -24,10 +24,17 @@ import org.rocksdb.RocksDBException;
  */
 public final class RocksStorage implements Storage {
 
+    private enum Lifetime {
+        DURABLE,
+        SCRATCH
+    }
+
     private final Path directory;
+    private final Lifetime lifetime;
     private final Settings settings;
     private final RocksDB database;
-    private final JournalledWrites writes;
+    private final Writes writes;
+    private final Reclaimer reclaimer;
     private final Gate gate;
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile @Nullable IbidException failure;
@@ -39,11 +46,21 @@ public final class RocksStorage implements Storage {
      *     elsewhere, {@code store/backend} when the directory cannot be used
      */
     public RocksStorage(Path directory, Profile profile) {
+        this(directory, profile, Lifetime.DURABLE);
+    }
+
+    /** A new storage without a journal, for data that nobody reads after this process. The caller deletes the directory. */
+    public static RocksStorage scratch(Path directory) {
+        return new RocksStorage(directory, Profile.SMALL, Lifetime.SCRATCH);
+    }
+
+    private RocksStorage(Path directory, Profile profile, Lifetime lifetime) {
+        this.lifetime = lifetime;
         this.directory = directory.toAbsolutePath().normalize();
         gate = new Gate("the store " + this.directory);
         prepareDirectory();
-        ManifestMark manifest = new ManifestMark(this.directory);
-        manifest.check();
+        FileLengths lengths = new FileLengths(this.directory);
+        lengths.load();
         LogCheck.check(this.directory);
         NativeLibrary.load();
         settings = new Settings(profile);
@@ -54,12 +71,17 @@ public final class RocksStorage implements Storage {
             throw Failures.of(this.directory, "open", cause);
         }
         try {
-            writes = new JournalledWrites(this.directory, database, settings, manifest);
+            writes = switch (lifetime) {
+                case DURABLE -> new JournalledWrites(this.directory, database, settings, lengths);
+                case SCRATCH -> new ScratchWrites(this.directory, database, settings);
+            };
         } catch (IOException | RuntimeException cause) {
             database.close();
             settings.close();
             throw cause instanceof IOException e ? Failures.of(this.directory, "open", e) : (RuntimeException) cause;
         }
+        reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
+        reclaimer.opened();
     }
 
     private void prepareDirectory() {
@@ -96,12 +118,21 @@ public final class RocksStorage implements Storage {
     @Override
     public void write(Batch batch) {
         byte[] form = BatchForm.of(batch);
-        change(() -> writes.write(form));
+        change(() -> {
+            writes.write(form);
+            reclaimer.written(form.length);
+        });
     }
 
     @Override
     public void sync() {
         change(writes::sync);
+    }
+
+    /** For the reclaimer, which stays outside the gate: closing stops it by itself. */
+    private void checkpoint() {
+        checkWritable();
+        run(writes::checkpoint);
     }
 
     private interface Work {
@@ -158,9 +189,11 @@ public final class RocksStorage implements Storage {
         }
         try (settings;
                 database;
-                writes) {
-            if (failure == null) {
-                writes.finish();
+                writes;
+                reclaimer) {
+            if (failure == null && lifetime == Lifetime.DURABLE) {
+                writes.checkpoint();
+                reclaimer.finish();
             }
         } catch (IOException cause) {
             throw Failures.of(directory, "flush", cause);
@@ -168,6 +201,7 @@ public final class RocksStorage implements Storage {
     }
 
     void closed(RocksSnapshot snapshot) {
+        reclaimer.snapshotClosed();
         snapshots.remove(snapshot);
     }
 

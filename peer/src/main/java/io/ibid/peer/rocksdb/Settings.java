@@ -1,5 +1,6 @@
 package io.ibid.peer.rocksdb;
 
+import io.ibid.core.threshold.DiskThreshold;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -34,13 +35,18 @@ final class Settings implements AutoCloseable {
     private final BloomFilter bloomFilter = new BloomFilter(BLOOM_BITS_PER_KEY);
     final Options options;
 
-    final Profile profile;
+    final long tableFileBytes;
+
+    /** Half a memtable, so that a journal file is free again soon after it is full. */
+    final long journalFileBytes;
 
     /** Durability is the business of the journal. */
     final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     Settings(Profile profile) {
-        this.profile = profile;
+        long memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
+        tableFileBytes = DiskThreshold.SST_FILE_BYTES.cap(profile.tableFileBytes);
+        journalFileBytes = Math.min(DiskThreshold.JOURNAL_FILE_BYTES.value(), memtableBytes / 2);
         options = withInsertHints()
                 .setCreateIfMissing(true)
                 // For folders of versions that used RocksDB's log. The default mode opens after a flipped bit in it and
@@ -51,14 +57,14 @@ final class Settings implements AutoCloseable {
                 .setAvoidFlushDuringShutdown(true)
                 // A writer is told of a full disk, instead of waiting until there is room again.
                 .setMaxBgErrorResumeCount(0)
-                .setWriteBufferSize(profile.writeBufferBytes)
+                .setWriteBufferSize(memtableBytes)
                 // Most looks before an INSERT end here.
                 .setMemtableWholeKeyFiltering(true)
                 .setMemtablePrefixBloomSizeRatio(MEMORY_BLOOM_SHARE)
                 .setMaxWriteBufferNumber(3)
-                .setTargetFileSizeBase(profile.tableFileBytes)
+                .setTargetFileSizeBase(tableFileBytes)
                 // Up to this size there is one level, and a reader has to look into that and what was written last.
-                .setMaxBytesForLevelBase(16 * profile.tableFileBytes)
+                .setMaxBytesForLevelBase(16 * tableFileBytes)
                 // An index is built in the order of documents, so each file that waits for more of its kind is one more
                 // to merge.
                 .setLevel0FileNumCompactionTrigger(2)

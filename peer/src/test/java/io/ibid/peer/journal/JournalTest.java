@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +27,18 @@ class JournalTest {
 
     @TempDir
     private Path directory;
+
+    private Tuning.Scope threeFiles;
+
+    @BeforeEach
+    void allowThreeFiles() {
+        threeFiles = Tuning.production().with(DiskThreshold.JOURNAL_FILES, 3).install();
+    }
+
+    @AfterEach
+    void restoreThresholds() {
+        threeFiles.close();
+    }
 
     @Test
     void whatever_a_power_cut_takes_every_synced_entry_is_there_once_and_in_order() throws IOException {
@@ -114,13 +131,13 @@ class JournalTest {
     @Test
     void a_block_that_the_disk_has_forgotten_is_missed_by_those_that_were_written_later() throws IOException {
         FrailFolder folder = groups(12, 64 << 10);
-        byte[] content = folder.content("journal-1.log").now;
+        byte[] content = folder.content("journal-1.wal").now;
         int used = 12 * Block.BYTES;
         for (int block = 0; block < used; block += Block.BYTES) {
             byte[] kept = Arrays.copyOfRange(content, block, block + Block.BYTES);
             Arrays.fill(content, block, block + Block.BYTES, (byte) 0);
             if (block < used - Block.BYTES) {
-                assertRefused(folder, "journal-1.log", block);
+                assertRefused(folder, "journal-1.wal", block);
             } else {
                 assertThat(entriesIn(folder))
                         .as("nothing was written after the last")
@@ -131,11 +148,27 @@ class JournalTest {
     }
 
     @Test
-    void a_file_that_was_cut_off_gives_what_is_whole() throws IOException {
+    void a_file_that_was_cut_off_or_deleted_after_a_sync_is_refused_by_name() throws IOException {
+        FrailFolder folder = new FrailFolder(new Random(1));
+        Notebook notebook = new Notebook(folder, 64 << 10);
+        notebook.open();
+        notebook.write(new Random(1));
+        notebook.journal.sync();
+        byte[] content = folder.content("journal-1.wal").now;
+        for (int length : new int[] {0, 100, 8192, content.length - 1}) {
+            folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
+            assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal has lost its end: it has " + length);
+        }
+        folder.delete("journal-1.wal");
+        assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is missing");
+    }
+
+    @Test
+    void a_file_without_a_noted_length_gives_what_is_whole() throws IOException {
         FrailFolder folder = groups(12, 64 << 10);
-        byte[] content = folder.content("journal-1.log").now;
+        byte[] content = folder.content("journal-1.wal").now;
         for (int length = 0; length < 14 * Block.BYTES; length += 100) {
-            folder.content("journal-1.log").now = Arrays.copyOf(content, length);
+            folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
             assertThat(entriesIn(folder)).isEqualTo(Math.min(12, length / Block.BYTES));
         }
     }
@@ -155,10 +188,10 @@ class JournalTest {
 
     private static void assertRefused(FrailFolder folder, String file, int at) {
         try {
-            Remains.read(folder).replay(0, (entry, position) -> {});
+            Remains.read(folder, Map.of(), 0).requireWhole();
         } catch (IbidException e) {
             if (e.code() == ErrorCode.STORE_CORRUPT
-                    && e.getMessage().endsWith("the file " + file + " is damaged at byte " + at)) {
+                    && e.getMessage().contains("the file " + file + " is damaged at byte " + at + ";")) {
                 return;
             }
             throw new AssertionError(e);
@@ -170,7 +203,9 @@ class JournalTest {
 
     private static int entriesIn(Folder folder) throws IOException {
         List<byte[]> entries = new ArrayList<>();
-        Remains.read(folder).replay(0, (entry, position) -> entries.add(entry));
+        Remains remains = Remains.read(folder, Map.of(), 0);
+        remains.requireWhole();
+        remains.replay((entry, position) -> entries.add(entry));
         return entries.size();
     }
 

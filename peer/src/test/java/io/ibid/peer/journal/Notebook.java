@@ -3,11 +3,14 @@ package io.ibid.peer.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 
 /** What a storage does with a journal: it keeps entries in memory, from where they get to a safe place sooner or later. */
-final class Notebook implements Journal.Home {
+final class Notebook implements Journal.Home, Journal.Lengths {
 
     private record Line(int number, long position) {}
 
@@ -17,6 +20,7 @@ final class Notebook implements Journal.Home {
     /** How many of them, and up to which position, a power cut leaves. */
     private int safe;
 
+    private final Map<String, Long> lengths = new TreeMap<>();
     private long settled;
     Journal journal;
 
@@ -26,7 +30,7 @@ final class Notebook implements Journal.Home {
     }
 
     void open() throws IOException {
-        journal = new Journal(folder, fileBytes, 3, this);
+        journal = new Journal(folder, fileBytes, this);
         if (!journal.recover((entry, position) -> note(ByteBuffer.wrap(entry).getInt(), position))) {
             settleAll();
         }
@@ -64,6 +68,26 @@ final class Notebook implements Journal.Home {
     public void settle() {
         safe = lines.size();
         settled = Math.max(settled, lines.isEmpty() ? 0 : lines.getLast().position);
+    }
+
+    @Override
+    public Journal.Lengths lengths() {
+        return this;
+    }
+
+    @Override
+    public Map<String, Long> noted() {
+        return lengths;
+    }
+
+    @Override
+    public void note(String file, long length) {
+        lengths.merge(file, length, Math::max);
+    }
+
+    @Override
+    public void forget(Collection<String> files) {
+        lengths.keySet().removeAll(files);
     }
 
     void settleAll() throws IOException {

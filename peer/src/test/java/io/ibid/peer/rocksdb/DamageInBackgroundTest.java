@@ -44,7 +44,7 @@ class DamageInBackgroundTest {
         assertThat(told)
                 .hasMessageContaining(folder.toString())
                 .hasMessageContaining(damaged.getFileName() + " is damaged")
-                .hasMessageContaining("export what can still be read");
+                .hasMessageContaining("check --salvage");
         assertThatThrownBy(() -> storage.write(batch(0)))
                 .isInstanceOfSatisfying(
                         IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_BACKEND))

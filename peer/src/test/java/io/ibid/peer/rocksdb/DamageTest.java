@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /**
  * What a store makes of files that are not as they were written: refuse by name, or lose nothing. The logs here are RocksDB's own, which
@@ -121,6 +122,32 @@ final class DamageTest {
         writeFlushed();
         int refused = flipEverywhere(only(original, ".sst"), 100);
         assertThat(refused).isGreaterThan(50);
+    }
+
+    @Test
+    void a_lookup_of_several_keys_does_not_take_a_damaged_block_for_absence() throws IOException {
+        writeFlushed();
+        Path table = only(original, ".sst");
+        copyWith(table, flipped(Files.readAllBytes(table), 8_000));
+        try (Storage storage = new RocksStorage(damaged, Profile.SMALL);
+                Snapshot snapshot = storage.snapshot()) {
+            assertThatThrownBy(() -> snapshot.getAll(List.of(key(99), key(0))))
+                    .hasMessageContaining(table.getFileName() + " is damaged");
+        }
+    }
+
+    @Test
+    void a_missing_manifest_is_refused_by_name_whatever_the_path_says() throws IOException {
+        damaged = folder.resolve("timeclock-000001.sst");
+        writeFlushed();
+        copy();
+        Path manifest = file(damaged, "MANIFEST");
+        Files.delete(manifest);
+        assertThatThrownBy(() -> new RocksStorage(damaged, Profile.SMALL))
+                .hasMessageContaining(manifest.getFileName() + " is missing");
+        Status full = new Status(Status.Code.IOError, Status.SubCode.NoSpace, "");
+        assertThat(Failures.of(damaged, "write to", new RocksDBException("While appending to " + damaged, full)))
+                .hasMessageContaining("the disk is full");
     }
 
     /** Tables are mapped into memory, where reading behind the end of a file would end the process. */

@@ -3,38 +3,40 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The right of one process to a directory: an exclusive lock of the system on {@code __ditto_lock}, which ends with the process however
- * it ends. The file holds the owner's process id for the message that the next one gets.
+ * it ends.
+ *
+ * <p>POSIX also drops that lock when the process closes any descriptor of the file, as an app does that zips its open folder. So the
+ * file names its {@link LockOwner} until it is closed, and a process that gets the system's lock still stays out while that owner lives.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final String FILE = "__ditto_lock";
 
-    /**
-     * The directories that this process has locked. Asked before the file is touched: POSIX drops a process's lock on a file as soon as
-     * the process closes any descriptor of it, so an attempt that is refused here would hand the directory to other processes.
-     */
+    /** The one byte that is locked. It lies behind the text, because Windows lets nobody else read locked bytes. */
+    private static final long LOCKED_BYTE = 1L << 30;
+
+    /** The directories that this process has locked. Asked first, because a refused attempt that opens the file drops the system's lock. */
     private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
-    private final FileChannel channel;
+    /** Not a {@code FileChannel}, which an interrupt of the calling thread would close. */
+    private final RandomAccessFile content;
+
     private final FileLock lock;
 
-    private DirectoryLock(Path directory, FileChannel channel, FileLock lock) {
-        this.directory = directory;
-        this.channel = channel;
+    private DirectoryLock(Path directory, RandomAccessFile content, FileLock lock) {
         this.lock = lock;
+        this.directory = directory;
+        this.content = content;
     }
 
     /**
@@ -66,24 +68,18 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     private static DirectoryLock lock(Path directory, Path real, Path file) throws IOException {
-        FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        DirectoryLock held = null;
+        RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw");
         try {
-            FileLock lock = tryLock(channel);
-            if (lock == null) {
-                throw inUse(directory, owner(channel));
+            FileLock lock = tryLock(content);
+            LockOwner owner = LockOwner.read(content);
+            if (lock == null || (owner != null && owner.stillHolds(file))) {
+                throw inUse(directory, owner == null ? "another process" : owner.toString());
             }
-            // Always as long, because cutting a file off and writing it again costs a turn of the file system's
-            // journal.
-            byte[] pid = "%-19d\n".formatted(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
-            channel.write(ByteBuffer.wrap(pid), 0);
-            held = new DirectoryLock(real, channel, lock);
-            return held;
-        } finally {
-            if (held == null) {
-                channel.close();
-            }
+            LockOwner.write(content, LockOwner.thisProcess(file));
+            return new DirectoryLock(real, content, lock);
+        } catch (IOException | RuntimeException | Error e) {
+            content.close();
+            throw e;
         }
     }
 
@@ -94,35 +90,27 @@ final class DirectoryLock implements AutoCloseable {
                         + "; a database is open in one process at a time");
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(RandomAccessFile content) throws IOException {
         try {
-            return channel.tryLock();
+            return content.getChannel().tryLock(LOCKED_BYTE, 1, false);
         } catch (OverlappingFileLockException e) { // a copy of this class in another class loader has it
             return null;
         }
     }
 
-    private static String owner(FileChannel channel) throws IOException {
-        ByteBuffer text = ByteBuffer.allocate(32);
-        channel.read(text, 0);
-        String pid = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
-        return pid.isEmpty()
-                ? "another process"
-                : pid.equals(String.valueOf(ProcessHandle.current().pid())) ? "this process" : "process " + pid;
-    }
-
     /** Idempotent. */
     @Override
     public void close() {
-        try {
-            if (channel.isOpen()) {
-                lock.release();
-                channel.close();
-                LOCKED_HERE.remove(directory);
-            }
+        if (!lock.channel().isOpen()) {
+            return;
+        }
+        try (content) {
+            LockOwner.write(content, null);
         } catch (IOException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "Cannot release the lock of " + directory + ": " + e.getMessage(), e);
+        } finally {
+            LOCKED_HERE.remove(directory);
         }
     }
 }

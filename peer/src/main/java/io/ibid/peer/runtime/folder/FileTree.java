@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableDirectory;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -29,10 +30,10 @@ final class FileTree {
         }
     }
 
-    /** Creates the directory and its parents. */
-    static Path create(Path directory) {
+    /** Creates the directory, for its owner alone, and its parents, with durable names. Leaves one that exists as it is. */
+    static void create(Path directory) {
         try {
-            return Files.createDirectories(directory);
+            DurableDirectory.createPrivate(directory);
         } catch (FileAlreadyExistsException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,

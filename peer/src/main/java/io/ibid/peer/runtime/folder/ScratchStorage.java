@@ -3,7 +3,6 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +16,10 @@ final class ScratchStorage implements Storage {
     private @Nullable Storage storage;
     private boolean closed;
 
+    /** Deletes what a killed process has left there. */
     ScratchStorage(Path directory) {
         this.directory = directory;
+        FileTree.delete(directory);
     }
 
     private synchronized Storage storage() {
@@ -27,8 +28,7 @@ final class ScratchStorage implements Storage {
         }
         Storage opened = storage;
         if (opened == null) {
-            FileTree.delete(directory);
-            opened = new RocksStorage(directory, Profile.SMALL);
+            opened = RocksStorage.scratch(directory);
             storage = opened;
         }
         return opened;

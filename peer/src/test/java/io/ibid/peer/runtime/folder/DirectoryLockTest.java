@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.OpenDatabase;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryLockTest {
@@ -37,6 +43,59 @@ final class DirectoryLockTest {
         }
         assertThat(lockInChild(directory)).isEqualTo("locked");
         DirectoryLock.acquire(directory).close();
+    }
+
+    @Test
+    @Tag("slow")
+    void an_owner_that_has_read_its_lock_file_keeps_the_directory_but_not_a_copy() throws Exception {
+        Path directory = folder.resolve("database");
+        Path file = directory.resolve("__ditto_lock");
+        byte[] whileOpen;
+        try (DirectoryLock first = DirectoryLock.acquire(directory)) {
+            whileOpen = Files.readAllBytes(file);
+            assertThat(lockInChild(directory))
+                    .contains("in use by process " + ProcessHandle.current().pid());
+            Path copy = Files.createDirectory(folder.resolve("copy"));
+            Files.write(copy.resolve("__ditto_lock"), whileOpen);
+            assertThat(lockInChild(copy)).isEqualTo("locked");
+        }
+        Files.write(file, whileOpen); // a backup of the open folder is put back
+        DirectoryLock.acquire(directory).close();
+    }
+
+    @Test
+    void a_dead_owner_or_a_reused_process_id_keeps_nobody_out() throws IOException {
+        long living = ProcessHandle.current().parent().orElseThrow().pid();
+        for (String text : List.of(living + "\n", living + " 12345 (dev=1,ino=2)", "999999999999", "rubbish", "")) {
+            Files.writeString(folder.resolve("__ditto_lock"), text);
+            DirectoryLock.acquire(folder).close();
+            assertThat(Files.readString(folder.resolve("__ditto_lock"))).isBlank();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_new_directory_is_closed_to_other_users_and_an_existing_one_stays_as_it_is() throws IOException {
+        Path directory = folder.resolve("a/database");
+        DirectoryLock.acquire(directory).close();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                .isEqualTo("rwx------");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+        DirectoryLock.acquire(directory).close();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                .isEqualTo("rwxr-x---");
+    }
+
+    @Test
+    void a_database_opens_on_an_interrupted_thread_and_leaves_it_interrupted() {
+        for (int opening = 0; opening < 2; opening++) {
+            Thread.currentThread().interrupt();
+            try {
+                OpenDatabase.open(DatabaseOptions.peer(folder, "t")).close();
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+        }
     }
 
     @Test

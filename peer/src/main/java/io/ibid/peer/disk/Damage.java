@@ -1,0 +1,18 @@
+package io.ibid.peer.disk;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+
+/** The wording of errors about damaged files. */
+public final class Damage {
+    /** Ends each such error: whoever finds it in a log needs the remedy right there. */
+    public static final String REMEDY =
+            "; run ./ibid check --salvage on the closed folder to save what is whole, or restore it from a backup";
+
+    private Damage() {}
+
+    /** @param fault such as "the file CURRENT is missing" */
+    public static IbidException atOpening(Object store, String fault) {
+        return new IbidException(ErrorCode.STORE_CORRUPT, "cannot open the store " + store + ": " + fault + REMEDY);
+    }
+}

@@ -1,0 +1,150 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.Damage;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.journal.Journal;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code ibid_manifest}: the least lengths of the files that would pass for whole if they lost their end. Thread-safe.
+ *
+ * <p>Its first line is about RocksDB's manifest. RocksDB takes one that ends early for an older state of the store, and deletes the SST
+ * files that it does not name: all documents, at worst. The line is renewed before the journal lets go of anything that SST files hold.
+ * A line for each file of the journal follows.
+ */
+final class FileLengths implements Journal.Lengths {
+    private static final String FILE = "ibid_manifest";
+    private static final int DIGITS = 18;
+    private static final int SECTOR_BYTES = 512;
+    private static final String LENGTH = " ([0-9]{1," + DIGITS + "})\n";
+    private static final Pattern MANIFEST_LINE = Pattern.compile("(MANIFEST-[0-9]+)" + LENGTH);
+    private static final Pattern JOURNAL_LINE = Pattern.compile("(journal-[0-9]+\\.wal)" + LENGTH);
+
+    private final Path directory;
+    private final SortedMap<String, Long> journal = new TreeMap<>();
+    private String manifest = "";
+    private long manifestBytes;
+
+    FileLengths(Path directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Reads the file, where there is one, and checks the manifest against it.
+     *
+     * @throws IbidException {@code store/corrupt}, naming the file
+     */
+    synchronized void load() {
+        try {
+            Path file = directory.resolve(FILE);
+            if (!Files.exists(file)) {
+                return;
+            }
+            if (!parse(Files.readString(file, StandardCharsets.ISO_8859_1))) {
+                throw damaged(FILE, "is damaged");
+            }
+            if (!Files.exists(directory.resolve("CURRENT"))) {
+                throw damaged("CURRENT", "is missing");
+            }
+            // Each opening begins another manifest. A crash just then leaves the line of the one before, and so may a
+            // backup.
+            if (manifest.equals(currentManifest(directory))
+                    && Files.exists(directory.resolve(manifest))
+                    && Files.size(directory.resolve(manifest)) < manifestBytes) {
+                throw damaged(manifest, "has lost its end: it had " + manifestBytes + " bytes, says " + FILE);
+            }
+        } catch (IOException cause) {
+            throw Failures.of(directory, "read", cause);
+        }
+    }
+
+    private boolean parse(String text) {
+        Matcher line = MANIFEST_LINE.matcher(text);
+        if (!line.lookingAt()) {
+            return false;
+        }
+        manifest = line.group(1);
+        manifestBytes = Long.parseLong(line.group(2));
+        for (int at = line.end(); at < text.length(); at = line.end()) {
+            if (!line.usePattern(JOURNAL_LINE).region(at, text.length()).lookingAt()) {
+                return false;
+            }
+            journal.put(line.group(1), Long.parseLong(line.group(2)));
+        }
+        return true;
+    }
+
+    synchronized void noteManifest() throws IOException {
+        manifest = currentManifest(directory);
+        try (AsynchronousFileChannel file =
+                AsynchronousFileChannel.open(directory.resolve(manifest), StandardOpenOption.WRITE)) {
+            manifestBytes = file.size();
+            // A compaction may just be appending. What a power cut takes back of that must not look like damage.
+            file.force(false);
+        }
+        write();
+    }
+
+    @Override
+    public synchronized Map<String, Long> noted() {
+        return new TreeMap<>(journal);
+    }
+
+    @Override
+    public synchronized void note(String file, long length) throws IOException {
+        if (length > journal.getOrDefault(file, 0L)) {
+            journal.put(file, length);
+            write();
+        }
+    }
+
+    @Override
+    public synchronized void forget(Collection<String> files) throws IOException {
+        if (journal.keySet().removeAll(files)) {
+            write();
+        }
+    }
+
+    /** In place when the length stays, as it mostly does: a disk writes one sector whole or not at all, and a new file costs two fsyncs. */
+    private void write() throws IOException {
+        StringBuilder lines = new StringBuilder(line(manifest, manifestBytes));
+        journal.forEach((name, length) -> lines.append(line(name, length)));
+        byte[] text = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
+        Path file = directory.resolve(FILE);
+        if (text.length <= SECTOR_BYTES && Files.exists(file) && Files.size(file) == text.length) {
+            try (RandomAccessFile synced = new RandomAccessFile(file.toFile(), "rwd")) {
+                synced.write(text);
+            }
+        } else {
+            DurableFile.write(file, text, false);
+        }
+    }
+
+    private static String line(String name, long length) {
+        String digits = Long.toString(length);
+        return name + " " + "0".repeat(DIGITS - digits.length()) + digits + "\n";
+    }
+
+    /** The name of the manifest in force, or whatever a damaged CURRENT says. */
+    static String currentManifest(Path directory) throws IOException {
+        return Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
+                .strip();
+    }
+
+    private IbidException damaged(String file, String what) {
+        return Damage.atOpening(directory, "the file " + file + " " + what);
+    }
+}

@@ -1,0 +1,205 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.DiskThreshold;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+
+/**
+ * Gets rid of removed and overwritten data sooner than RocksDB, which flushes and compacts only as further writes push it.
+ *
+ * <p>A write sets a timer. When it runs out and the store is not busy, a background thread drops a large journal and compacts the spans
+ * that {@link DeadData} finds. A store that nobody writes has no timer and no thread. Thread-safe.
+ */
+final class Reclaimer implements AutoCloseable {
+    private static final Logger LOG = Logs.of(Reclaimer.class);
+
+    /** What RocksDB reports as the oldest snapshot when none is open. */
+    private static final long NO_SNAPSHOT = 0;
+
+    private final Path directory;
+    private final RocksDB database;
+    private final long tableFileBytes;
+    private final LongSupplier journalBytes;
+    private final Runnable checkpoint;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("ibid-reclaim").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final FlushOptions inBackground =
+            new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
+    private final CompactRangeOptions compaction = new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+    private final AtomicBoolean isTimerSet = new AtomicBoolean();
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    /** {@link #writtenBytes} when the removals in the memtable were counted last. */
+    private volatile long countedAt;
+
+    /** The oldest snapshot during the last compaction. What it sees was kept, so another compaction is futile until it is closed. */
+    private volatile long pinningSnapshot = NO_SNAPSHOT;
+
+    /** @param checkpoint flushes the memtable and deletes the journal */
+    Reclaimer(Path directory, RocksDB database, Settings settings, LongSupplier journalBytes, Runnable checkpoint) {
+        this.directory = directory;
+        this.database = database;
+        this.tableFileBytes = settings.tableFileBytes;
+        this.journalBytes = journalBytes;
+        this.checkpoint = checkpoint;
+        thread.setKeepAliveTime(1, TimeUnit.MINUTES);
+        thread.allowCoreThreadTimeOut(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** An earlier process may have ended before it reclaimed its dead data. */
+    void opened() {
+        if (isWorthReclaiming(storeBytes())) {
+            setTimer();
+        }
+    }
+
+    void written(int bytes) {
+        long total = writtenBytes.addAndGet(bytes);
+        if (DiskThreshold.MEMTABLE_REMOVAL_CHECK_BYTES.isReachedBy(total - countedAt)) {
+            countedAt = total;
+            if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(property("rocksdb.num-deletes-active-mem-table"))) {
+                flushInBackground();
+            }
+        }
+        setTimer();
+    }
+
+    void snapshotClosed() {
+        if (pinningSnapshot != NO_SNAPSHOT) {
+            setTimer();
+        }
+    }
+
+    private void flushInBackground() {
+        try {
+            database.flush(inBackground);
+        } catch (RocksDBException cause) {
+            throw Failures.of(directory, "flush", cause);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
+    private void setTimer() {
+        if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
+            long writtenBefore = writtenBytes.get();
+            thread.schedule(
+                    () -> timerExpired(writtenBefore),
+                    DiskThreshold.RECLAIM_DELAY_MS.startTimer(),
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void timerExpired(long writtenBefore) {
+        DiskThreshold.RECLAIM_DELAY_MS.expired();
+        isTimerSet.set(false);
+        if (DiskThreshold.RECLAIM_BUSY_BYTES.isExceededBy(writtenBytes.get() - writtenBefore)) {
+            setTimer();
+        } else {
+            reclaim();
+        }
+    }
+
+    private void reclaim() {
+        try {
+            if (isWorthReclaiming(journalBytes.getAsLong())) {
+                checkpoint.run();
+            }
+            long oldest = oldestSnapshot();
+            if (oldest == NO_SNAPSHOT || oldest != pinningSnapshot) {
+                pinningSnapshot = compactDeadData() ? oldest : NO_SNAPSHOT;
+                if (oldestSnapshot() != oldest) {
+                    snapshotClosed();
+                }
+            }
+        } catch (RocksDBException | RuntimeException cause) {
+            if (!compaction.canceled()) {
+                LOG.warn("Cannot reclaim disk space in the store {}: {}", directory, cause.getMessage());
+            }
+        }
+    }
+
+    /** Returns whether there was enough dead data to compact. */
+    private boolean compactDeadData() throws RocksDBException {
+        long storeBytes = storeBytes();
+        if (!isWorthReclaiming(storeBytes)) {
+            return false;
+        }
+        List<DeadData.Span> spans = DeadData.find(database, storeBytes);
+        long deadBytes = spans.stream().mapToLong(DeadData.Span::deadBytes).sum();
+        // A compaction rewrites whole files, which a few dead bytes in a large store do not pay for.
+        if (!isWorthReclaiming(deadBytes) || deadBytes < Math.min(storeBytes / 8, tableFileBytes)) {
+            return false;
+        }
+        checkpoint.run();
+        for (DeadData.Span span : spans) {
+            // A compaction that fills the disk would make RocksDB refuse all writes.
+            long neededBytes = span.bytes() - span.deadBytes() + 2 * tableFileBytes;
+            if (directory.toFile().getUsableSpace() < neededBytes) {
+                LOG.warn("Cannot reclaim disk space in the store {}: that takes {} free bytes", directory, neededBytes);
+            } else {
+                database.compactRange(database.getDefaultColumnFamily(), span.fromKey(), span.toKey(), compaction);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isWorthReclaiming(long bytes) {
+        return DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(bytes);
+    }
+
+    private long storeBytes() {
+        return property("rocksdb.live-sst-files-size");
+    }
+
+    private long oldestSnapshot() {
+        return property("rocksdb.oldest-snapshot-sequence");
+    }
+
+    /** @throws IbidException when RocksDB does not know the property */
+    private long property(String name) {
+        try {
+            return database.getLongProperty(name);
+        } catch (RocksDBException cause) {
+            throw Failures.of(directory, "read", cause);
+        }
+    }
+
+    /** Reclaims for a bounded time before a store that was written is closed: a command or a short-lived app never sees the timer. */
+    void finish() {
+        if (writtenBytes.get() > 0 && isWorthReclaiming(storeBytes())) {
+            boolean isDone = CompletableFuture.runAsync(this::reclaim, thread)
+                    .thenApply(done -> true)
+                    .completeOnTimeout(false, DiskThreshold.RECLAIM_AT_CLOSE_MS.value(), TimeUnit.MILLISECONDS)
+                    .join();
+            DiskThreshold.RECLAIM_AT_CLOSE_MS.observe(!isDone);
+        }
+    }
+
+    /** Cancels a compaction that is under way, and returns once the thread has left RocksDB. */
+    @Override
+    public void close() {
+        try (inBackground;
+                compaction) {
+            compaction.setCanceled(true);
+            thread.close();
+        }
+    }
+}

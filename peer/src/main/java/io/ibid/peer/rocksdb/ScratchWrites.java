@@ -1,0 +1,38 @@
+package io.ibid.peer.rocksdb;
+
+import java.nio.file.Path;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/** Writes to a store that is never opened again, so that there is no journal and nothing to fsync. */
+record ScratchWrites(Path directory, RocksDB database, Settings settings) implements Writes {
+
+    @Override
+    public void write(byte[] batch) {
+        try (WriteBatch writes = new WriteBatch(batch)) {
+            database.write(settings.unlogged, writes);
+        } catch (RocksDBException cause) {
+            throw Failures.of(directory, "write to", cause);
+        }
+    }
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public long syncs() {
+        return 0;
+    }
+
+    @Override
+    public long journalBytes() {
+        return 0;
+    }
+
+    @Override
+    public void checkpoint() {}
+
+    @Override
+    public void close() {}
+}

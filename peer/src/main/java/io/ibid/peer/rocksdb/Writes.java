@@ -1,0 +1,21 @@
+package io.ibid.peer.rocksdb;
+
+import java.io.Closeable;
+import java.io.IOException;
+
+/** How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe. */
+interface Writes extends Closeable {
+
+    /** @param batch in RocksDB's form */
+    void write(byte[] batch) throws IOException;
+
+    void sync() throws IOException;
+
+    long syncs();
+
+    /** What the journal takes on disk. */
+    long journalBytes();
+
+    /** Writes everything that must last to SST files, and leaves no journal. */
+    void checkpoint() throws IOException;
+}

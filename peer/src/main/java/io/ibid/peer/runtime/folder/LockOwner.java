@@ -1,0 +1,95 @@
+package io.ibid.peer.runtime.folder;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process that a lock file names. A killed process leaves its name there, and a copy of an open folder has it too, so the name
+ * alone keeps nobody out.
+ *
+ * @param signature when the process started and which file it locked; empty where that is unknown
+ */
+record LockOwner(long pid, String signature) {
+    /** The text always has this length, because cutting a file off and writing it again costs a commit of the file system's journal. */
+    private static final int TEXT_BYTES = 256;
+
+    private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})\\s*(.*)", Pattern.DOTALL);
+
+    static LockOwner thisProcess(Path file) throws IOException {
+        ProcessHandle process = ProcessHandle.current();
+        return new LockOwner(process.pid(), signature(process, file));
+    }
+
+    /** Null when the file names nobody. */
+    static @Nullable LockOwner read(RandomAccessFile content) throws IOException {
+        byte[] bytes = new byte[TEXT_BYTES];
+        content.seek(0);
+        int length = Math.max(0, content.read(bytes));
+        Matcher text = TEXT.matcher(new String(bytes, 0, length, StandardCharsets.US_ASCII).strip());
+        return text.matches() ? new LockOwner(Long.parseLong(text.group(1)), text.group(2)) : null;
+    }
+
+    /** The first 32 bytes hold the process id alone: earlier versions read and overwrite no more than these. */
+    static void write(RandomAccessFile content, @Nullable LockOwner owner) throws IOException {
+        String text = owner == null ? "" : padded(Long.toString(owner.pid), 32) + owner.signature;
+        content.seek(0);
+        content.write(padded(text, TEXT_BYTES).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String padded(String text, int length) {
+        return (text + " ".repeat(length)).substring(0, length - 1) + "\n";
+    }
+
+    /** Whether this is another process that still uses the file. A dead process, a zombie, a reused id and a copied file all say no. */
+    boolean stillHolds(Path file) throws IOException {
+        if (isThisProcess()) {
+            return false; // the JVM itself knows the locks of all its class loaders
+        }
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
+            for (Path descriptor : descriptors) {
+                if (isSameFile(descriptor, file)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | DirectoryIteratorException notLinuxOrNotOurs) {
+            ProcessHandle process = ProcessHandle.of(pid).orElse(null);
+            return process != null && !signature.isEmpty() && signature.equals(signature(process, file));
+        }
+    }
+
+    private static boolean isSameFile(Path descriptor, Path file) {
+        try {
+            return Files.isSameFile(descriptor, file);
+        } catch (IOException closedMeanwhile) {
+            return false;
+        }
+    }
+
+    private static String signature(ProcessHandle process, Path file) throws IOException {
+        ProcessHandle.Info info = process.info();
+        Object fileKey = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        // A zombie has no command. Windows has no file keys, and never drops the lock of a living process.
+        return info.command().isEmpty() || info.startInstant().isEmpty() || fileKey == null
+                ? ""
+                : info.startInstant().get().toEpochMilli() + " " + fileKey;
+    }
+
+    private boolean isThisProcess() {
+        return pid == ProcessHandle.current().pid();
+    }
+
+    @Override
+    public String toString() {
+        return isThisProcess() ? "this process" : "process " + pid;
+    }
+}

@@ -1,0 +1,77 @@
+package io.ibid.peer.runtime.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** What the tests of real folders share. */
+final class Folders {
+    private Folders() {}
+
+    /** The rows of a statement, as JSON. */
+    static List<String> run(OpenDatabase database, String statement) {
+        return run(database, statement, Value.Struct.EMPTY);
+    }
+
+    private static List<String> run(OpenDatabase database, String statement, Value.Struct arguments) {
+        try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
+            return execution.rest().stream().map(row -> Json.write(row.value())).toList();
+        }
+    }
+
+    /** Inserts documents {@code {_id: i, n: i, body: "i-xxx"}}, 50 in a statement. */
+    static void fill(OpenDatabase database, String collection, int count, int bodyBytes) {
+        for (int first = 0; first < count; first += 50) {
+            StringJoiner documents = new StringJoiner(",", "{\"documents\":[", "]}");
+            for (int i = first; i < Math.min(count, first + 50); i++) {
+                documents.add(
+                        "{\"_id\":" + i + ",\"n\":" + i + ",\"body\":\"" + i + "-" + "x".repeat(bodyBytes) + "\"}");
+            }
+            run(database, "INSERT INTO " + collection + " DOCUMENTS (:documents)", (Value.Struct)
+                    Json.parse(documents.toString()));
+        }
+    }
+
+    /** The size of a tree whose files may come and go meanwhile. */
+    static long bytes(Path path) {
+        File[] children = path.toFile().listFiles();
+        return children == null
+                ? path.toFile().length()
+                : Stream.of(children).mapToLong(child -> bytes(child.toPath())).sum();
+    }
+
+    static void awaitAtMost(Path folder, long bytes) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (bytes(folder) > bytes && System.nanoTime() < deadlineNs) {
+            Thread.sleep(20);
+        }
+        assertThat(bytes(folder)).isLessThanOrEqualTo(bytes);
+    }
+
+    /** The copy of an open, idle folder is what a killed process leaves. */
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Path target = to.resolve(from.relativize(file).toString());
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+        }
+    }
+}
