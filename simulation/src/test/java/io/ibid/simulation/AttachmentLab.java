@@ -27,7 +27,7 @@ final class AttachmentLab {
     private static final int CHANNEL = 2;
     private static final int DATA = 8;
 
-    final Lab lab = new Lab();
+    final Lab lab;
     /** Bytes of pieces of chunks by "from>to". */
     final SortedMap<String, Long> flowed = new TreeMap<>();
 
@@ -37,6 +37,11 @@ final class AttachmentLab {
     private record Liar(String from) {}
 
     AttachmentLab() {
+        this(new Lab());
+    }
+
+    AttachmentLab(Lab lab) {
+        this.lab = lab;
         lab.network.tap((from, to, frame) -> {
             if (frame[0] == CHANNEL && frame[2] == DATA) {
                 flowed.merge(from + ">" + to, (long) frame.length, Long::sum);
@@ -99,11 +104,15 @@ final class AttachmentLab {
 
     /** A document with the token. */
     void refer(SimulatedPeer peer, String id, Content content) {
+        refer(peer, PHOTOS, id, content);
+    }
+
+    void refer(SimulatedPeer peer, String collection, String id, Content content) {
         Value.Struct token = AttachmentToken.of(content.id(), content.length(), Value.Struct.EMPTY);
         lab.write(
                 peer,
                 tx -> tx.insert(
-                        PHOTOS,
+                        collection,
                         Value.Struct.builder()
                                 .put("_id", Value.of(id))
                                 .put("image", token)
@@ -115,8 +124,12 @@ final class AttachmentLab {
 
     /** A content that is on the peer and in its document "p". */
     Content share(SimulatedPeer peer, byte[] bytes) {
+        return share(peer, "p", bytes);
+    }
+
+    Content share(SimulatedPeer peer, String id, byte[] bytes) {
         Content content = add(peer, bytes);
-        refer(peer, "p", content);
+        refer(peer, id, content);
         attachments(peer).unpin(content.id());
         return content;
     }

@@ -3,6 +3,7 @@ package io.ibid.core.attachment;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
@@ -19,7 +20,6 @@ final class BlobCodec {
     static final int CHANNEL = 2;
 
     static final int TTL_MAX = 5;
-    static final int RANGES_MAX = 10_000;
     /** So much of a chunk is in one frame, that documents need not wait for a whole one. */
     static final int PIECE_BYTES = 16 << 10;
 
@@ -144,7 +144,7 @@ final class BlobCodec {
             case NONE -> new BlobMessage.None(id);
             case HAVE -> {
                 long length = in.varint();
-                if (length < 0 || length > Shape.LENGTH_MAX) {
+                if (length < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length)) {
                     throw new BlobProtocolException("a content of " + Long.toUnsignedString(length) + " bytes");
                 }
                 byte[] root = in.bytes(TreeHash.BYTES);
@@ -199,8 +199,9 @@ final class BlobCodec {
     /** Ranges within so many chunks, apart from each other and in order. */
     private static List<BlobMessage.Range> ranges(ByteReader in, int chunks) {
         int size = in.count(2);
-        if (size > RANGES_MAX) {
-            throw new BlobProtocolException(size + " ranges where at most " + RANGES_MAX + " may be");
+        if (ChannelThreshold.ATTACHMENT_OFFERED_RANGES.isExceededBy(size)) {
+            throw new BlobProtocolException(
+                    size + " ranges where at most " + ChannelThreshold.ATTACHMENT_OFFERED_RANGES.value() + " may be");
         }
         List<BlobMessage.Range> ranges = new ArrayList<>(size);
         int end = 0;

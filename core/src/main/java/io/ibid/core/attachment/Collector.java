@@ -7,12 +7,14 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,10 +29,6 @@ final class Collector {
     private static final Logger LOG = Logs.of(Collector.class);
 
     private static final long EVERY_MS = 600_000;
-    private static final long GRACE_MS = 600_000;
-    private static final long PART_GRACE_MS = 24 * 3_600_000L;
-    private static final int CANDIDATES_MAX = 100_000;
-    private static final int PAGE = 256;
 
     private final Inventory inventory;
     private final Supplier<Published> published;
@@ -65,7 +63,8 @@ final class Collector {
                 found.forEach(this::consider);
                 unneededSinceMs
                         .keySet()
-                        .retainAll(found.stream().map(Candidate::id).toList());
+                        .retainAll(
+                                new TreeSet<>(found.stream().map(Candidate::id).toList()));
             } else {
                 LOG.warn("Looking for attachments to forget has failed: {}", failure.getMessage());
             }
@@ -77,15 +76,16 @@ final class Collector {
             AttachmentId last = null;
             List<BlobTable.Entry> page;
             do {
-                page = inventory.table.heads(last, PAGE);
+                page = inventory.table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
                 for (BlobTable.Entry entry : page) {
                     last = entry.id();
                     boolean isReferenced = now.isReferenced(entry.id());
-                    if (!(isReferenced && entry.head().isWhole()) && found.size() < CANDIDATES_MAX) {
+                    if (!(isReferenced && entry.head().isWhole())
+                            && !ChannelThreshold.ATTACHMENT_GARBAGE_CANDIDATES.isReachedBy(found.size())) {
                         found.add(new Candidate(entry.id(), entry.head(), isReferenced));
                     }
                 }
-            } while (page.size() == PAGE);
+            } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
         }
     }
 
@@ -97,8 +97,10 @@ final class Collector {
         }
         long now = inventory.env.clock().monotonicMs();
         Long since = unneededSinceMs.putIfAbsent(id, now);
-        long grace = candidate.isReferenced() ? PART_GRACE_MS : GRACE_MS;
-        if (since != null && now - since >= grace) {
+        ChannelThreshold grace = candidate.isReferenced()
+                ? ChannelThreshold.ATTACHMENT_PART_GRACE_MS
+                : ChannelThreshold.ATTACHMENT_GRACE_MS;
+        if (grace.isReachedBy(since == null ? 0 : now - since)) {
             forget(candidate);
         }
     }

@@ -6,6 +6,7 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads all contents of a database that nobody else has open, and names those that are not what their ids say. One use; blocks. */
 public final class ContentCheck {
     private static final String TABLE = "attachments";
-    private static final int PAGE = 256;
 
     private final BlobTable table;
     private final Blobs blobs;
@@ -37,7 +37,7 @@ public final class ContentCheck {
         AttachmentId last = null;
         List<BlobTable.Entry> page;
         do {
-            page = table.heads(last, PAGE);
+            page = table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
             for (BlobTable.Entry entry : page) {
                 last = entry.id();
                 if (findings.size() < Check.FINDINGS_MAX && entry.head().isWhole()) {
@@ -47,11 +47,11 @@ public final class ContentCheck {
                     }
                 }
             }
-        } while (page.size() == PAGE);
+        } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
     }
 
     private @Nullable String problem(AttachmentId id, BlobTable.Head head) {
-        if (head.length() < 0 || head.length() > Shape.LENGTH_MAX) {
+        if (head.length() < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(head.length())) {
             return "its length of " + head.length() + " bytes cannot be";
         }
         Shape shape = new Shape(head.length());

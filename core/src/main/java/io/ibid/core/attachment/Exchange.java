@@ -13,6 +13,8 @@ public final class Exchange implements Channel {
     /** Most neighbours never ask for anything. */
     private @Nullable Serving serving;
 
+    private long lastDataMs = Long.MIN_VALUE;
+
     Exchange(Neighbour neighbour, Fetches fetches, Inventory inventory) {
         this.neighbour = neighbour;
         this.fetches = fetches;
@@ -52,10 +54,20 @@ public final class Exchange implements Channel {
                 case BlobMessage.Ask ask -> serving().on(ask);
                 case BlobMessage.None none -> fetches.on(this, none);
                 case BlobMessage.Have have -> fetches.on(this, have);
-                case BlobMessage.Hashes hashes -> fetches.on(this, hashes);
-                case BlobMessage.Data data -> fetches.on(this, data);
+                case BlobMessage.Hashes hashes -> receiveData(hashes);
+                case BlobMessage.Data data -> receiveData(data);
             }
         }
+    }
+
+    private void receiveData(BlobMessage message) {
+        lastDataMs = fetches.now();
+        fetches.on(this, message);
+    }
+
+    /** When the neighbour last sent hashes or a piece of any attachment. */
+    long lastDataMs() {
+        return lastDataMs;
     }
 
     /** Everything that was queued for the neighbour has left. */

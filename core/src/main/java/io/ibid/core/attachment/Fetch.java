@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +21,6 @@ import org.slf4j.Logger;
  */
 final class Fetch {
     private static final Logger LOG = Logs.of(Fetch.class);
-
-    private static final long CHECKPOINT_BYTES = 64L << 20;
-    private static final long CHECKPOINT_MS = 2_000;
 
     final AttachmentId id;
     private final Fetches all;
@@ -179,8 +177,8 @@ final class Fetch {
         if (open == null || source == null || source.askedPage != message.page() || ended) {
             return;
         }
-        source.heard(all.now());
         source.askedPage = -1;
+        all.released(1);
         int page = message.page();
         TreeHash hash = new TreeHash();
         byte[] root = message.hashes().length == open.shape.leaves(page) * TreeHash.BYTES
@@ -204,7 +202,6 @@ final class Fetch {
         if (open == null || source == null || pieces == null || ended) {
             return; // asked for once, and not any more
         }
-        source.heard(all.now());
         BlobMessage.Data whole = pieces.add(data);
         if (whole != null) {
             source.asked.remove(data.chunk());
@@ -247,7 +244,7 @@ final class Fetch {
         if (open.isComplete()) {
             complete();
         } else {
-            if (open.bytesPresent() - savedBytes >= CHECKPOINT_BYTES) {
+            if (ChannelThreshold.ATTACHMENT_CHECKPOINT_BYTES.isReachedBy(open.bytesPresent() - savedBytes)) {
                 checkpoint();
             }
             all.partGrew(id);
@@ -267,7 +264,7 @@ final class Fetch {
 
     void tick() {
         sources.restStalled();
-        if (landing != null && all.now() - savedMs >= CHECKPOINT_MS) {
+        if (landing != null && ChannelThreshold.ATTACHMENT_CHECKPOINT_MS.isReachedBy(all.now() - savedMs)) {
             checkpoint();
         }
         boolean isReferenced = all.inventory.isReferenced(id);

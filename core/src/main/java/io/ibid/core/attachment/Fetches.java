@@ -9,6 +9,7 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,16 +22,13 @@ import org.slf4j.Logger;
 
 /**
  * All fetches of one database and the neighbours that they may come from. Neighbours are asked at once, and every few seconds anew as long
- * as they have nothing; together the fetches keep a bounded number of chunks under way, taking turns. Loop only.
+ * as they have nothing; together the fetches keep a bounded number of requests in flight, taking turns. Loop only.
  */
 final class Fetches {
     private static final Logger LOG = Logs.of(Fetches.class);
 
-    private static final int CHUNKS_UNDER_WAY_MAX = 128;
-    private static final int RELAYED_MAX = 256;
     private static final long TICK_MS = 1_000;
     private static final int TICKS_TO_ASK_AGAIN = 5;
-    private static final long TELL_AFTER_MS = 20;
 
     final Inventory inventory;
     private final Writer writer;
@@ -83,7 +81,8 @@ final class Fetches {
         grown.add(id);
         if (!tells) {
             tells = true;
-            inventory.env.timers().after(TELL_AFTER_MS, () -> {
+            inventory.env.timers().after(ChannelThreshold.ATTACHMENT_OFFER_DELAY_MS.startTimer(), () -> {
+                ChannelThreshold.ATTACHMENT_OFFER_DELAY_MS.expired();
                 tells = false;
                 List<AttachmentId> told = List.copyOf(grown);
                 grown.clear();
@@ -113,7 +112,7 @@ final class Fetches {
 
     /** A neighbour wants what is not here: looks for it, since a document here refers to it. */
     void relay(AttachmentId id, int ttl) {
-        if (!byId.containsKey(id) && byId.size() < RELAYED_MAX) {
+        if (!byId.containsKey(id) && !ChannelThreshold.ATTACHMENT_RELAYED_FETCHES.isReachedBy(byId.size())) {
             start(id, ttl);
         }
     }
@@ -162,15 +161,15 @@ final class Fetches {
     // ---- what is under way
 
     boolean isFull() {
-        return underWay >= CHUNKS_UNDER_WAY_MAX;
+        return ChannelThreshold.ATTACHMENT_IN_FLIGHT_REQUESTS.isReachedBy(underWay);
     }
 
     void taken() {
         underWay++;
     }
 
-    void released(int chunks) {
-        underWay -= chunks;
+    void released(int requests) {
+        underWay -= requests;
     }
 
     /** Lets the fetches ask for what they lack, in turns, until nobody can. */

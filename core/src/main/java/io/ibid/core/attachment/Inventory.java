@@ -6,8 +6,8 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What is here, and who may have it. Loop only, but for what says otherwise. */
 final class Inventory {
-    private static final int REFERENCES_LOOKED_AT = 100;
-    private static final int TREES_KEPT = 8;
 
     final Env env;
     final BlobTable table;
@@ -52,8 +50,7 @@ final class Inventory {
     @Nullable
     DocumentKey reference(AttachmentId id) {
         try (Published now = published.get()) {
-            List<DocumentKey> references = now.references(id, 1);
-            return references.isEmpty() ? null : references.getFirst();
+            return now.reference(id, collection -> true);
         }
     }
 
@@ -70,12 +67,7 @@ final class Inventory {
                         && neighbour.mayRead(named)
                         && now.refersTo(named, id);
             }
-            for (DocumentKey key : now.references(id, REFERENCES_LOOKED_AT)) {
-                if (neighbour.isInScope(key.collection())) {
-                    return true;
-                }
-            }
-            return false;
+            return now.reference(id, neighbour::isInScope) != null;
         }
     }
 
@@ -85,7 +77,7 @@ final class Inventory {
     }
 
     void keepNodes(AttachmentId id, byte[] nodes) {
-        if (nodesById.size() == TREES_KEPT) {
+        if (!nodesById.containsKey(id) && ChannelThreshold.ATTACHMENT_CACHED_TREES.isReachedBy(nodesById.size())) {
             nodesById.pollFirstEntry();
         }
         nodesById.put(id, nodes);

@@ -3,12 +3,15 @@ package io.ibid.core.attachment;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +24,8 @@ import org.slf4j.Logger;
 final class Serving {
     private static final Logger LOG = Logs.of(Serving.class);
 
-    private static final int WANTS_MAX = 1_000;
-    private static final int JOBS_MAX = 256;
-    private static final long WANT_MS = 30_000;
     private static final int QUEUED_BYTES_MIN = 16 << 10;
-    private static final int QUEUED_BYTES_MAX = 1 << 20;
-    /** Where so much may wait, a whole chunk may be one frame. */
-    private static final int FAST_BYTES = 256 << 10;
 
-    private static final int AHEAD = 8;
-    private static final long LOOK_AGAIN_MS = 100;
     private static final long QUICK_MS = 5;
     private static final long SLOW_MS = 40;
 
@@ -47,7 +42,8 @@ final class Serving {
     private long filledAtMs;
     private boolean closed;
 
-    private record Want(int ttl, @Nullable DocumentKey reference, long untilMs) {}
+    /** @param isHere whether the whole content was here when the want was last renewed */
+    private record Want(int ttl, @Nullable DocumentKey reference, boolean isHere, long renewedAtMs) {}
 
     /** A chunk or a page of hashes that was asked for. */
     private record Job(AttachmentId id, boolean isPage, int number) {}
@@ -92,17 +88,33 @@ final class Serving {
 
     void on(BlobMessage.Want message) {
         AttachmentId id = message.id();
-        boolean hasRoom = wants.containsKey(id) || wants.size() < WANTS_MAX;
-        if (!hasRoom || !inventory.mayHave(neighbour, id, message.reference())) {
+        boolean isHere = inventory.content(id) != null;
+        if (!inventory.mayHave(neighbour, id, message.reference()) || !makeRoomFor(id, isHere)) {
             wants.remove(id);
             send(new BlobMessage.None(id));
             return;
         }
-        wants.put(id, new Want(message.ttl(), message.reference(), now() + WANT_MS));
+        wants.put(id, new Want(message.ttl(), message.reference(), isHere, now()));
         tell(id);
-        if (message.ttl() > 0 && inventory.content(id) == null) {
+        if (message.ttl() > 0 && !isHere) {
             fetches.relay(id, message.ttl() - 1);
         }
+    }
+
+    /** Whether the want can be remembered. One that can be served replaces one that cannot, which might otherwise wait for ever. */
+    private boolean makeRoomFor(AttachmentId id, boolean isHere) {
+        if (wants.containsKey(id) || !ChannelThreshold.ATTACHMENT_PEER_WANTS.isReachedBy(wants.size())) {
+            return true;
+        }
+        if (!isHere) {
+            return false;
+        }
+        Optional<AttachmentId> unserved = wants.entrySet().stream()
+                .filter(want -> !want.getValue().isHere())
+                .map(Map.Entry::getKey)
+                .findFirst();
+        unserved.ifPresent(wants::remove);
+        return unserved.isPresent();
     }
 
     void on(BlobMessage.Drop message) {
@@ -116,7 +128,9 @@ final class Serving {
     }
 
     void forgetOldWants() {
-        wants.values().removeIf(want -> want.untilMs() < now());
+        wants.values()
+                .removeIf(
+                        want -> ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.isExceededBy(now() - want.renewedAtMs()));
     }
 
     /** Says what is here of a content, if the neighbour wants it. */
@@ -133,24 +147,27 @@ final class Serving {
     }
 
     void on(BlobMessage.AskHashes ask) {
-        enqueue(new Job(ask.id(), true, ask.page()));
+        enqueue(ask.id(), true, new BlobMessage.Range(ask.page(), 1));
     }
 
     void on(BlobMessage.Ask ask) {
-        if (ask.chunks().count() > JOBS_MAX) {
-            throw new BlobProtocolException(
-                    "an ASK for " + ask.chunks().count() + " chunks; " + JOBS_MAX + " are allowed");
+        if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(
+                ask.chunks().count())) {
+            throw new BlobProtocolException("an ASK for " + ask.chunks().count() + " chunks; "
+                    + ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.value() + " are allowed");
         }
-        for (int i = 0; i < ask.chunks().count(); i++) {
-            enqueue(new Job(ask.id(), false, ask.chunks().from() + i));
-        }
+        enqueue(ask.id(), false, ask.chunks());
     }
 
-    private void enqueue(Job job) {
-        if (jobs.size() == JOBS_MAX) {
-            throw new BlobProtocolException("more than " + JOBS_MAX + " chunks asked for at once");
+    /** A full queue is no fault of the neighbour, which may have given up on earlier requests. It asks again after the next HAVE. */
+    private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers) {
+        if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(jobs.size() + numbers.count())) {
+            refuse(id);
+            return;
         }
-        jobs.add(job);
+        for (int i = 0; i < numbers.count(); i++) {
+            jobs.add(new Job(id, arePages, numbers.from() + i));
+        }
         pump();
     }
 
@@ -160,7 +177,7 @@ final class Serving {
         if (piece != null) {
             long ms = now() - filledAtMs;
             if (ms <= QUICK_MS) {
-                queuedBytesMax = Math.min(queuedBytesMax * 2, QUEUED_BYTES_MAX);
+                queuedBytesMax = ChannelThreshold.ATTACHMENT_LINK_QUEUE_BYTES.cap(queuedBytesMax * 2);
             } else if (ms >= SLOW_MS) {
                 queuedBytesMax = Math.max(queuedBytesMax / 2, QUEUED_BYTES_MIN);
             }
@@ -179,7 +196,10 @@ final class Serving {
         while (neighbour.queuedBytes() < queuedBytesMax && advance()) {
             Piece now = piece;
             if (now != null) {
-                neighbour.send(now.next(queuedBytesMax >= FAST_BYTES ? Shape.CHUNK_BYTES : BlobCodec.PIECE_BYTES));
+                neighbour.send(now.next(
+                        ChannelThreshold.ATTACHMENT_FAST_LINK_BYTES.isReachedBy(queuedBytesMax)
+                                ? Shape.CHUNK_BYTES
+                                : BlobCodec.PIECE_BYTES));
             }
         }
         read();
@@ -195,7 +215,7 @@ final class Serving {
     }
 
     private void read() {
-        while (!reads && ready.size() < AHEAD && !closed) {
+        while (!reads && !ChannelThreshold.ATTACHMENT_READ_AHEAD_CHUNKS.isReachedBy(ready.size()) && !closed) {
             Job job = jobs.poll();
             if (job == null) {
                 return;
@@ -211,7 +231,9 @@ final class Serving {
     /** Asked again and again: the document may be gone by now. */
     private Served served(AttachmentId id) {
         Served known = served;
-        if (known == null || !known.id().equals(id) || now() - known.atMs() > LOOK_AGAIN_MS) {
+        if (known == null
+                || !known.id().equals(id)
+                || ChannelThreshold.ATTACHMENT_ACCESS_CACHE_MS.isExceededBy(now() - known.atMs())) {
             Want want = wants.get(id);
             boolean isServed = want != null && inventory.mayHave(neighbour, id, want.reference());
             known = new Served(
@@ -232,7 +254,10 @@ final class Serving {
         Served from = served(id);
         List<Job> some = new ArrayList<>(List.of(first));
         for (Job next = jobs.peek();
-                next != null && !next.isPage() && next.id().equals(id) && some.size() < AHEAD;
+                next != null
+                        && !next.isPage()
+                        && next.id().equals(id)
+                        && !ChannelThreshold.ATTACHMENT_READ_AHEAD_CHUNKS.isReachedBy(some.size());
                 next = jobs.peek()) {
             some.add(jobs.remove());
         }
@@ -332,7 +357,7 @@ final class Serving {
     static List<BlobMessage.Range> ranges(BitSet chunks) {
         List<BlobMessage.Range> ranges = new ArrayList<>();
         int from = chunks.nextSetBit(0);
-        while (from >= 0 && ranges.size() < BlobCodec.RANGES_MAX) {
+        while (from >= 0 && !ChannelThreshold.ATTACHMENT_OFFERED_RANGES.isReachedBy(ranges.size())) {
             int end = chunks.nextClearBit(from);
             ranges.add(new BlobMessage.Range(from, end - from));
             from = chunks.nextSetBit(end);

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,12 +11,9 @@ import org.jspecify.annotations.Nullable;
  * chunks, so that what is under way neither runs dry nor keeps documents waiting. Loop only.
  */
 final class Source {
-    static final int WINDOW_MIN = 2;
-    static final int WINDOW_MAX = 32;
+    private static final int WINDOW_MIN = 2;
     private static final int WINDOW_START = 4;
-    private static final int RUN_MAX = 8;
     private static final long WINDOW_MS = 250;
-    private static final long STALLED_MS = 10_000;
 
     final Exchange exchange;
     /** Chunks that are here, null: all. */
@@ -27,7 +25,7 @@ final class Source {
     /** Chunks that have come and are not verified yet: more is asked of it only as it turns out to be honest. */
     int checking;
 
-    private long heardMs;
+    private long busySinceMs;
     private long paceFromMs;
     private int paceChunks;
     private int window = WINDOW_START;
@@ -46,6 +44,9 @@ final class Source {
 
         /** Takes the next piece; gives the chunk in one piece when it is whole. */
         BlobMessage.@Nullable Data add(BlobMessage.Data piece) {
+            if (filled == 0 && piece.offset() > 0) {
+                return null; // the rest of the answer to an earlier request, which was given up
+            }
             if (piece.offset() != filled || piece.length() == 0 || piece.length() > length - filled) {
                 throw new BlobProtocolException("a piece of a chunk that does not follow the one before");
             }
@@ -63,7 +64,7 @@ final class Source {
 
     Source(Exchange exchange, long nowMs) {
         this.exchange = exchange;
-        this.heardMs = nowMs;
+        this.busySinceMs = nowMs;
         this.paceFromMs = nowMs;
     }
 
@@ -82,25 +83,23 @@ final class Source {
     /** How many chunks it may be asked for now: none until there is room for a few, so that it is asked less often. */
     int room() {
         int room = window - asked.size() - checking;
-        return room >= Math.min(window / 2, RUN_MAX) ? Math.min(room, RUN_MAX) : 0;
+        int run = ChannelThreshold.ATTACHMENT_REQUEST_CHUNKS.cap(room);
+        return run >= Math.min(window / 2, ChannelThreshold.ATTACHMENT_REQUEST_CHUNKS.value()) ? run : 0;
     }
 
     boolean isIdle() {
         return asked.isEmpty() && askedPage < 0;
     }
 
-    void heard(long nowMs) {
-        heardMs = nowMs;
-    }
-
-    /** It has been asked and says nothing. */
+    /** Whether the peer owes an answer and sends nothing. It serves requests in order, so data for another fetch is progress too. */
     boolean isStalled(long nowMs) {
-        return !isIdle() && nowMs - heardMs >= STALLED_MS;
+        long heardMs = Math.max(busySinceMs, exchange.lastDataMs());
+        return !isIdle() && ChannelThreshold.ATTACHMENT_STALL_MS.isReachedBy(nowMs - heardMs);
     }
 
     void begins(long nowMs) {
         if (isIdle()) {
-            heardMs = nowMs;
+            busySinceMs = nowMs;
             paceFromMs = nowMs;
             paceChunks = 0;
         }
@@ -111,7 +110,8 @@ final class Source {
         paceChunks++;
         long ms = Math.max(1, nowMs - paceFromMs);
         if (paceChunks >= window || ms >= WINDOW_MS) {
-            window = (int) Math.clamp(paceChunks * WINDOW_MS / ms, (long) WINDOW_MIN, (long) WINDOW_MAX);
+            window = (int)
+                    ChannelThreshold.ATTACHMENT_WINDOW_CHUNKS.cap(Math.max(paceChunks * WINDOW_MS / ms, WINDOW_MIN));
             paceFromMs = nowMs;
             paceChunks = 0;
         }

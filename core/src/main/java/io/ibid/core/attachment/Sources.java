@@ -93,7 +93,7 @@ final class Sources {
 
     private void release(Source source) {
         source.asked.keySet().forEach(taken::clear);
-        all.released(source.asked.size());
+        all.released(source.asked.size() + (source.askedPage < 0 ? 0 : 1));
         source.asked.clear();
         source.askedPage = -1;
         taken.or(present);
@@ -118,13 +118,14 @@ final class Sources {
     }
 
     private boolean askPage(Landing open, Source source) {
-        if (source.askedPage >= 0 || open.leaves.isComplete()) {
+        if (source.askedPage >= 0 || open.leaves.isComplete() || all.isFull()) {
             return false;
         }
         for (int page = 0; page < open.shape.pages(); page++) {
             if (!open.leaves.has(page) && !isPageAsked(page)) {
                 source.begins(all.now());
                 source.askedPage = page;
+                all.taken();
                 source.exchange.send(new BlobMessage.AskHashes(id, page));
                 return true;
             }

@@ -6,6 +6,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,10 +40,10 @@ public final class Upload implements AutoCloseable {
      *     cannot be written
      */
     public void write(byte[] bytes, int offset, int count) {
-        if (length + count > Shape.LENGTH_MAX) {
+        if (ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length + count)) {
             throw new IbidException(
                     ErrorCode.STORE_FAILED_TO_CREATE_ATTACHMENT,
-                    "An attachment has at most " + Shape.LENGTH_MAX + " bytes");
+                    "An attachment has at most " + ChannelThreshold.ATTACHMENT_BYTES.value() + " bytes");
         }
         int at = offset;
         int left = count;

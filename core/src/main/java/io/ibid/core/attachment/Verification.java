@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -11,8 +12,6 @@ import java.util.Queue;
  * handing over costs as much as some of the work. Loop only.
  */
 final class Verification {
-    private static final int WORKERS_MAX = 2;
-    private static final int AT_ONCE_MAX = 8;
 
     private final Fetches all;
     private final Fetch fetch;
@@ -29,14 +28,14 @@ final class Verification {
     void add(Landing landing, Source source, BlobMessage.Data chunk) {
         source.checking++;
         waiting.add(new Waiting(source, chunk));
-        if (workers < WORKERS_MAX) {
+        if (!ChannelThreshold.ATTACHMENT_HASHING_WORKERS.isReachedBy(workers)) {
             work(landing);
         }
     }
 
     private void work(Landing landing) {
         List<Waiting> some = new ArrayList<>();
-        while (!waiting.isEmpty() && some.size() < AT_ONCE_MAX) {
+        while (!waiting.isEmpty() && !ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS.isReachedBy(some.size())) {
             some.add(waiting.remove());
         }
         BitSet right = new BitSet();

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,8 +19,6 @@ import org.slf4j.event.Level;
  */
 final class Examination {
     private static final Logger log = Logs.of(Examination.class);
-
-    private static final long BYTES_MAX = 16 << 20;
 
     private final Signatures signatures;
     private final Offload offload;
@@ -49,7 +48,7 @@ final class Examination {
         Received before = waiting.get(owner);
         boolean isLatest = before == null
                 || record.record().version().isAfter(before.record().record().version());
-        if (isLatest && bytes + record.bytes().length <= BYTES_MAX) {
+        if (isLatest && !ChannelThreshold.PRESENCE_UNVERIFIED_BYTES.isExceededBy(bytes + record.bytes().length)) {
             bytes += record.bytes().length;
             waiting.put(owner, new Received(from, record));
         }

@@ -2,6 +2,7 @@ package io.ibid.core.mesh;
 
 import io.ibid.core.env.Channel;
 import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.TreeMap;
 
 /** What is said with one neighbour about who is there. Loop only. */
 public final class Exchange implements Channel {
-    private static final int FRAME_BYTES = 64 << 10;
 
     private final Presence presence;
     private final Neighbour neighbour;
@@ -91,7 +91,7 @@ public final class Exchange implements Channel {
         ByteWriter frame = PresenceCodec.frame();
         for (SignedRecord record : records) {
             PresenceCodec.append(frame, new PresenceMessage.News(record));
-            if (frame.size() >= FRAME_BYTES) {
+            if (ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(frame.size())) {
                 neighbour.send(frame.toByteArray());
                 frame = PresenceCodec.frame();
             }

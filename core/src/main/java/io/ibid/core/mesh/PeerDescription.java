@@ -11,7 +11,4 @@ package io.ibid.core.mesh;
 public record PeerDescription(String deviceName, String os, String release, String metadata) {
     /** The object without fields. */
     public static final String NO_METADATA = "{}";
-
-    /** Bytes of the largest metadata that is passed on. */
-    public static final int METADATA_BYTES_MAX = 128 << 10;
 }

@@ -10,6 +10,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,9 +30,6 @@ import org.slf4j.Logger;
  */
 public final class Presence {
     private static final Logger log = Logs.of(Presence.class);
-
-    private static final long GATHER_MS = 100;
-    private static final long OWN_AGAIN_AFTER_MS = 1_000;
 
     private final PeerKey own;
     private final boolean isServer;
@@ -65,7 +63,7 @@ public final class Presence {
         this.roster = new Roster(own);
         this.examination = new Examination(signatures, offload, this::take, this::look);
         this.epoch = clock.wallMs();
-        this.toldAtMs = clock.monotonicMs() - OWN_AGAIN_AFTER_MS;
+        this.toldAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
     }
 
     /** Any thread. What the mesh looked like after the last change. */
@@ -145,8 +143,9 @@ public final class Presence {
     private void planTelling() {
         if (description != null && !isTellingPlanned && !isServer) {
             isTellingPlanned = true;
-            long restMs = toldAtMs + OWN_AGAIN_AFTER_MS - clock.monotonicMs();
-            timers.after(Math.max(GATHER_MS, restMs), this::tell);
+            long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
+                    - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - toldAtMs);
+            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::tell);
         }
     }
 
@@ -246,7 +245,7 @@ public final class Presence {
     private void planForgetting() {
         if (!isForgettingPlanned && roster.hasGone()) {
             isForgettingPlanned = true;
-            timers.after(Roster.FORGET_AFTER_MS, () -> {
+            timers.after(ChannelThreshold.PRESENCE_EXPIRY_MS.value(), () -> {
                 isForgettingPlanned = false;
                 roster.forget(clock.monotonicMs());
                 planForgetting();
@@ -259,7 +258,8 @@ public final class Presence {
     private void planNews() {
         if (!isNewsPlanned) {
             isNewsPlanned = true;
-            timers.after(GATHER_MS, () -> {
+            timers.after(ChannelThreshold.PRESENCE_BATCH_MS.startTimer(), () -> {
+                ChannelThreshold.PRESENCE_BATCH_MS.expired();
                 isNewsPlanned = false;
                 passOn();
             });

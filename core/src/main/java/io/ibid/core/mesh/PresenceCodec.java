@@ -2,6 +2,7 @@ package io.ibid.core.mesh;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Json;
@@ -19,9 +20,6 @@ import java.util.TreeMap;
 final class PresenceCodec {
     /** The channel's number. */
     static final int CHANNEL = 1;
-
-    /** Bytes of a device name, an operating system, a version or a transport. */
-    private static final int NAME_BYTES_MAX = 256;
 
     private static final int VERSION = 0x10;
     private static final int HEADER_BYTES = 2;
@@ -128,7 +126,10 @@ final class PresenceCodec {
         PeerRecord.Version version = version(in);
         boolean hasServer = (in.u8() & HAS_SERVER) != 0;
         PeerDescription description = new PeerDescription(
-                text(in, NAME_BYTES_MAX), text(in, NAME_BYTES_MAX), text(in, NAME_BYTES_MAX), metadata(in));
+                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
+                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
+                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
+                metadata(in));
         int count = in.count(PeerKey.LENGTH + 1);
         List<Connection> connections = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -136,22 +137,22 @@ final class PresenceCodec {
             if (i > 0 && connections.getLast().peer().compareTo(peer) >= 0) {
                 throw new MalformedException("connections that are not in order");
             }
-            connections.add(new Connection(peer, text(in, NAME_BYTES_MAX)));
+            connections.add(new Connection(peer, text(in, ChannelThreshold.PRESENCE_NAME_BYTES)));
         }
         return new PeerRecord(owner, version, description, hasServer, connections);
     }
 
-    private static String text(ByteReader in, int bytesMax) {
+    private static String text(ByteReader in, ChannelThreshold limit) {
         int from = in.position();
         String text = in.text();
-        if (in.position() - from > bytesMax) {
-            throw new MalformedException("a text of more than " + bytesMax + " bytes");
+        if (limit.isExceededBy(in.position() - from)) {
+            throw new MalformedException("a text of more than " + limit.value() + " bytes");
         }
         return text;
     }
 
     private static String metadata(ByteReader in) {
-        String text = text(in, PeerDescription.METADATA_BYTES_MAX);
+        String text = text(in, ChannelThreshold.PRESENCE_METADATA_BYTES);
         if (!(Json.parse(text) instanceof Value.Struct)) {
             throw new MalformedException("metadata that is no JSON object");
         }

@@ -2,6 +2,7 @@ package io.ibid.core.mesh;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,14 +20,6 @@ import org.slf4j.Logger;
  */
 final class Roster {
     private static final Logger log = Logs.of(Roster.class);
-
-    static final long FORGET_AFTER_MS = 30_000;
-
-    /** Others may have forgotten who was away for longer. */
-    private static final long TELL_AGAIN_AFTER_MS = 10_000;
-
-    /** Characters of descriptions and links, all in all: a partner cannot fill the memory with peers that it has made up. */
-    private static final long SIZE_MAX = 16 << 20;
 
     private static final int RECORD_SIZE = 200;
     private static final int CONNECTION_SIZE = 60;
@@ -89,7 +82,7 @@ final class Roster {
         }
         Entry known = entries.get(record.owner());
         long grown = size + sizeOf(signed) - (known == null ? 0 : sizeOf(known.signed));
-        if (grown > SIZE_MAX) {
+        if (ChannelThreshold.PRESENCE_ROSTER_BYTES.isExceededBy(grown)) {
             if (!isFull) {
                 log.warn("too many peers are said to be in the mesh; of {} no more are taken note", entries.size());
             }
@@ -124,7 +117,7 @@ final class Roster {
             if (!reached.containsKey(key)) {
                 entry.goneSinceMs = entry.goneSinceMs < 0 ? nowMs : entry.goneSinceMs;
             } else if (entry.goneSinceMs >= 0) {
-                if (nowMs - entry.goneSinceMs >= TELL_AGAIN_AFTER_MS) {
+                if (ChannelThreshold.PRESENCE_REANNOUNCE_MS.isReachedBy(nowMs - entry.goneSinceMs)) {
                     back.accept(key);
                 }
                 entry.goneSinceMs = -1;
@@ -170,7 +163,8 @@ final class Roster {
     /** Forgets who was away for long enough. */
     void forget(long nowMs) {
         entries.values().removeIf(entry -> {
-            boolean isOver = entry.goneSinceMs >= 0 && nowMs - entry.goneSinceMs >= FORGET_AFTER_MS;
+            boolean isOver = entry.goneSinceMs >= 0
+                    && ChannelThreshold.PRESENCE_EXPIRY_MS.isReachedBy(nowMs - entry.goneSinceMs);
             size -= isOver ? sizeOf(entry.signed) : 0;
             return isOver;
         });

@@ -1,6 +1,7 @@
 package io.ibid.core.remote;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -10,13 +11,6 @@ import java.util.TreeMap;
 
 /** What one neighbour asks this device, and the answers on their way. Loop only. */
 final class Answering {
-    private static final int PART_BYTES = 64 << 10;
-
-    /** Answers that are made or sent at the same time; each may take megabytes. */
-    private static final int ANSWERS_AT_ONCE = 2;
-
-    /** An answer waits while so much is queued: documents need the link too. */
-    private static final long QUEUED_BYTES_MAX = 128 << 10;
 
     private final RemoteQueries queries;
     private final Neighbour neighbour;
@@ -57,7 +51,8 @@ final class Answering {
     }
 
     private void answerNext() {
-        while (!queue.isEmpty() && answering.size() + sending.size() < ANSWERS_AT_ONCE) {
+        while (!queue.isEmpty()
+                && !ChannelThreshold.REMOTE_CONCURRENT_ANSWERS.isReachedBy(answering.size() + sending.size())) {
             RemoteMessage.Ask next = queue.remove();
             long number = next.number();
             // Put in before it begins, so that an answer within the call finds it.
@@ -92,9 +87,9 @@ final class Answering {
     }
 
     void pump() {
-        while (!sending.isEmpty() && neighbour.queuedBytes() < QUEUED_BYTES_MAX) {
+        while (!sending.isEmpty() && !ChannelThreshold.REMOTE_LINK_QUEUE_BYTES.isReachedBy(neighbour.queuedBytes())) {
             Sending answer = sending.getFirst();
-            int end = Math.min(answer.body.length, answer.sent + PART_BYTES);
+            int end = answer.sent + ChannelThreshold.REMOTE_PART_BYTES.cap(answer.body.length - answer.sent);
             boolean isLast = end == answer.body.length;
             neighbour.send(RemoteCodec.frame(
                     new RemoteMessage.Part(answer.number, isLast, Arrays.copyOfRange(answer.body, answer.sent, end))));

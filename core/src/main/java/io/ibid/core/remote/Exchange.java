@@ -3,6 +3,7 @@ package io.ibid.core.remote;
 import io.ibid.core.env.Channel;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Collections;
 import java.util.List;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The questions of both sides on one link. Loop only. */
 public final class Exchange implements Channel {
-    /** A question must fit into one frame. */
-    private static final int QUESTION_BYTES_MAX = 1_000_000;
 
     private final RemoteQueries queries;
     private final Neighbour neighbour;
@@ -80,10 +79,11 @@ public final class Exchange implements Channel {
     Runnable ask(Question question, RemoteQueries.Terms terms, Consumer<Reply> done) {
         long number = ++asked;
         byte[] frame = RemoteCodec.frame(new RemoteMessage.Ask(number, question));
-        if (frame.length > QUESTION_BYTES_MAX) {
+        if (ChannelThreshold.REMOTE_REQUEST_BYTES.isExceededBy(frame.length)) {
             done.accept(new Reply.Refused(
                     ErrorCode.VALIDATION.text(),
-                    "the statement and its arguments take more than " + QUESTION_BYTES_MAX + " bytes"));
+                    "the statement and its arguments take more than " + ChannelThreshold.REMOTE_REQUEST_BYTES.value()
+                            + " bytes"));
             return () -> {};
         }
         Timers.Timer timer = queries.timers().after(terms.timeoutMs(), () -> giveUp(number, terms));

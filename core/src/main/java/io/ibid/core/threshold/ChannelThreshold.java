@@ -2,7 +2,94 @@ package io.ibid.core.threshold;
 
 /** Thresholds of the channels beside sync: attachments, presence and remote queries. */
 public enum ChannelThreshold implements Threshold {
-    ;
+    // ---- stored attachments
+
+    /** The size of one attachment; at this size a fetch holds less than 40 MiB in memory. */
+    ATTACHMENT_BYTES(Range.limit(64L << 30)),
+    /** Attachments that a scan reads from the store at once. */
+    ATTACHMENT_SCAN_ROWS(Range.tunable(256, 1, 3)),
+    /** Unreferenced or incomplete attachments that one garbage collection considers. */
+    ATTACHMENT_GARBAGE_CANDIDATES(Range.limit(100_000)),
+    /** The time for which an attachment is kept that no document refers to. */
+    ATTACHMENT_GRACE_MS(Range.limit(600_000)),
+    /** The time for which the fetched part of an attachment is kept while no fetch continues it. */
+    ATTACHMENT_PART_GRACE_MS(Range.limit(24 * 3_600_000L)),
+
+    // ---- fetching attachments
+
+    /** Bytes that a fetch receives before it records its progress. */
+    ATTACHMENT_CHECKPOINT_BYTES(Range.tunable(64 << 20, 1, 256 << 10)),
+    /** The time after which a fetch records its progress. */
+    ATTACHMENT_CHECKPOINT_MS(Range.tunable(2_000, 1, 1_000)),
+    /** Chunks and pages of hashes that all fetches together have requested and not yet verified. */
+    ATTACHMENT_IN_FLIGHT_REQUESTS(Range.tunable(128, 1, 8)),
+    /** Chunks that one fetch has in flight from one peer. */
+    ATTACHMENT_WINDOW_CHUNKS(Range.tunable(32, 2, 4)),
+    /** Chunks that one message requests. */
+    ATTACHMENT_REQUEST_CHUNKS(Range.tunable(8, 1, 2)),
+    /** The time for which a peer may send no attachment data before its requests go to other peers. */
+    ATTACHMENT_STALL_MS(Range.tunable(10_000, 2_000, 4_000)),
+    /** Workers that hash the chunks of one fetch. */
+    ATTACHMENT_HASHING_WORKERS(Range.tunable(2, 1, 1)),
+    /** Chunks that a worker hashes in one task. */
+    ATTACHMENT_HASHING_BATCH_CHUNKS(Range.tunable(8, 1, 2)),
+    /** Running fetches from which no further one starts on behalf of another peer. */
+    ATTACHMENT_RELAYED_FETCHES(Range.limit(256)),
+
+    // ---- serving attachments
+
+    /** Attachments that are remembered as wanted by one peer. */
+    ATTACHMENT_PEER_WANTS(Range.limit(1_000)),
+    /** The time after which a want that the peer has not renewed expires. */
+    ATTACHMENT_WANT_LIFETIME_MS(Range.tunable(30_000, 7_000, 10_000)),
+    /** Requests of one peer for chunks and pages of hashes that wait to be served. */
+    ATTACHMENT_QUEUED_REQUESTS(Range.limit(256)),
+    /** The time for which newly received chunks are gathered before they are offered to other peers. */
+    ATTACHMENT_OFFER_DELAY_MS(Range.tunable(20, 1, 5)),
+    /** Ranges of chunks in one offer of an incomplete attachment. */
+    ATTACHMENT_OFFERED_RANGES(Range.tunable(10_000, 1, 2)),
+    /** Attachments whose hash trees are cached. */
+    ATTACHMENT_CACHED_TREES(Range.tunable(8, 1, 2)),
+    /** The time for which the decision that a peer may have an attachment is reused. */
+    ATTACHMENT_ACCESS_CACHE_MS(Range.tunable(100, 0, 5)),
+    /** Chunks that are read from the disk before the link has room for them. */
+    ATTACHMENT_READ_AHEAD_CHUNKS(Range.tunable(8, 1, 2)),
+    /** Bytes of attachments that may wait on the fastest link. */
+    ATTACHMENT_LINK_QUEUE_BYTES(Range.tunable(1 << 20, 16 << 10, 128 << 10)),
+    /** Bytes that a link must be allowed to queue before a whole chunk is sent as one frame. */
+    ATTACHMENT_FAST_LINK_BYTES(Range.tunable(256 << 10, 16 << 10, 64 << 10)),
+
+    // ---- presence
+
+    /** The time for which changes of presence are gathered before they are sent. */
+    PRESENCE_BATCH_MS(Range.tunable(100, 1, 20)),
+    /** The least time between two records that a peer signs about itself. */
+    PRESENCE_OWN_INTERVAL_MS(Range.tunable(1_000, 20, 200)),
+    /** The size from which a frame of presence takes no further record. */
+    PRESENCE_FRAME_BYTES(Range.tunable(64 << 10, 16, 512)),
+    /** The absence after which a returning peer's record is passed on again, since others may have expired it. */
+    PRESENCE_REANNOUNCE_MS(Range.tunable(10_000, 100, 2_000)),
+    /** The time after which the record of an unreachable peer expires. */
+    PRESENCE_EXPIRY_MS(Range.limit(30_000)),
+    /** The size of all records of other peers, so that invented peers cannot fill the memory. */
+    PRESENCE_ROSTER_BYTES(Range.limit(16 << 20)),
+    /** The size of the received records that wait for their signatures to be verified. */
+    PRESENCE_UNVERIFIED_BYTES(Range.limit(16 << 20)),
+    /** The size of a device name, operating system, version or transport in a record. */
+    PRESENCE_NAME_BYTES(Range.limit(256)),
+    /** The size of the metadata in a record. */
+    PRESENCE_METADATA_BYTES(Range.limit(128 << 10)),
+
+    // ---- remote queries
+
+    /** The size of a remote query with its arguments, which must fit one frame. */
+    REMOTE_REQUEST_BYTES(Range.limit(1_000_000)),
+    /** Responses to one server that are computed or sent at the same time. */
+    REMOTE_CONCURRENT_ANSWERS(Range.tunable(2, 1, 1)),
+    /** Bytes of a response in one frame. */
+    REMOTE_PART_BYTES(Range.tunable(64 << 10, 16, 1_024)),
+    /** Bytes queued on a link from which a response waits, so that documents get through. */
+    REMOTE_LINK_QUEUE_BYTES(Range.tunable(128 << 10, 1, 4_096));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -32,8 +32,9 @@ class ReferencesTest {
         assertThat(isReferenced(CAT)).isTrue();
         assertThat(isReferenced(DOG)).isTrue();
         try (Published now = store.store.published()) {
-            assertThat(now.references(DOG, 10)).hasSize(1);
-            assertThat(now.refersTo(now.references(DOG, 10).getFirst(), CAT)).isTrue();
+            assertThat(now.reference(DOG, collection -> false)).isNull();
+            assertThat(now.refersTo(now.reference(DOG, collection -> true), CAT))
+                    .isTrue();
         }
     }
 

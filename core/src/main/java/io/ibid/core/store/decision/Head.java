@@ -115,7 +115,7 @@ public final class Head {
 
     /** Whether a document has a token of this content, be it in a value that is not shown. */
     public boolean isReferenced(AttachmentId id) {
-        return !References.of(image(), id, 1).isEmpty();
+        return References.exist(image(), id);
     }
 
     /** The indexes, and how far they have come. */

@@ -14,11 +14,11 @@ import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Tag;
 import io.ibid.core.value.View;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,15 +83,25 @@ public final class References {
         return false;
     }
 
-    /** Documents that refer to the content. */
-    public static List<DocumentKey> of(Image image, AttachmentId id, int max) {
-        List<DocumentKey> documents = new ArrayList<>();
+    /** Whether any document refers to the content. */
+    public static boolean exist(Image image, AttachmentId id) {
+        return first(image, id, collection -> true) != null;
+    }
+
+    /** The first document in an accepted collection that refers to the content. Reads one row for each collection that it skips. */
+    public static @Nullable DocumentKey first(Image image, AttachmentId id, Predicate<String> collections) {
         byte[] prefix = Keys.attachment(Keys.REFERENCE, id);
         try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
-            while (documents.size() < max && cursor.next()) {
-                documents.add(image.documentKey(cursor.key(), prefix.length));
+            while (cursor.next()) {
+                byte[] key = cursor.key();
+                DocumentKey document = image.documentKey(key, prefix.length);
+                if (collections.test(document.collection())) {
+                    return document;
+                }
+                cursor.seek(
+                        Keys.after(Arrays.copyOf(key, key.length - document.id().orderedKey().length)));
             }
         }
-        return documents;
+        return null;
     }
 }

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,7 +154,7 @@ public final class Published implements AutoCloseable {
 
     /** Whether a document has a token of this content, be it in a value that is not shown. */
     public boolean isReferenced(AttachmentId id) {
-        return !references(id, 1).isEmpty();
+        return References.exist(image(), id);
     }
 
     /** Whether this document has a token of this content. */
@@ -161,9 +162,9 @@ public final class Published implements AutoCloseable {
         return References.of(record(key)).contains(id);
     }
 
-    /** Documents with a token of this content, at most so many. */
-    public List<DocumentKey> references(AttachmentId id, int max) {
-        return References.of(image(), id, max);
+    /** Some document with a token of this content in one of the accepted collections; null if there is none. */
+    public @Nullable DocumentKey reference(AttachmentId id, Predicate<String> collections) {
+        return References.first(image(), id, collections);
     }
 
     /** What is known of the partners so far, by device key. */

@@ -1,0 +1,369 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
+import static io.ibid.simulation.AttachmentLab.CHUNK;
+import static io.ibid.simulation.AttachmentLab.attachments;
+import static io.ibid.simulation.AttachmentLab.bytes;
+import static io.ibid.simulation.AttachmentLab.read;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.attachment.Content;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.remote.Question;
+import io.ibid.core.remote.RemoteQueries;
+import io.ibid.core.remote.Reply;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Attachments, presence and remote queries on both sides of every {@link ChannelThreshold}. */
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ChannelThresholdTest {
+    private static final ThresholdCoverage COVERAGE = new ThresholdCoverage();
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Boolean.getBoolean("ibid.long") ? 150 : 8);
+    }
+
+    private static Tuning.Scope install(Tuning tuning) {
+        return tuning.recordingTo(COVERAGE).install();
+    }
+
+    private static Tuning.Scope install(ChannelThreshold threshold, long value) {
+        return install(Tuning.production().with(threshold, value));
+    }
+
+    // ---- seeded workloads
+
+    /** Two peers have the attachments, a relay lies between them and the peer that fetches, and links fail meanwhile. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void attachments_arrive_whole_over_a_relay_and_failing_links(int seed) {
+        try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
+            SplittableRandom random = new SplittableRandom(seed);
+            AttachmentLab scene = new AttachmentLab(seed % 2 == 0 ? new Lab() : Lab.slow(500_000));
+            SimulatedPeer first = scene.peer();
+            SimulatedPeer second = scene.peer(first);
+            SimulatedPeer relay = scene.peer(first, second);
+            SimulatedPeer fetcher = scene.peer(relay);
+            List<Content> contents = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                byte[] bytes = bytes(random.nextInt(1 + i * 8 * CHUNK));
+                contents.add(scene.share(first, "p" + i, bytes));
+                scene.add(second, bytes);
+            }
+            scene.lab.run(5_000);
+            List<AttachmentLab.Watched> fetches = fetchAll(scene, fetcher, contents);
+            for (int fault = 0; fault < 3; fault++) {
+                scene.lab.run(random.nextInt(seed % 2 == 0 ? 60 : 2_000));
+                SimulatedPeer other = List.of(first, second, fetcher).get(random.nextInt(3));
+                scene.lab.network.cut(relay.address(), other.address());
+                scene.lab.run(random.nextInt(14_000));
+                scene.lab.network.healAll();
+            }
+
+            runUntilFetched(scene, fetches);
+            for (Content content : contents) {
+                assertThat(read(fetcher, content.id())).isEqualTo(bytes((int) content.length()));
+            }
+            assertNobodyWasAccused(scene.lab);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void presence_converges_after_any_faults(int seed) {
+        try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
+            new PresenceTest().whatever_has_happened_everybody_sees_the_same_when_it_is_over(seed);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void remote_queries_are_answered_whole_and_a_huge_one_is_refused(int seed) {
+        try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
+            Lab lab = new Lab();
+            SimulatedPeer server = lab.peer(true);
+            SimulatedPeer device = lab.peer(false);
+            lab.start(server, List.of());
+            lab.start(device, List.of(server));
+            lab.run(1_000);
+            remoteQueries(device).answerWith((question, done) -> {
+                done.accept(new Reply.Answered(bytes(Integer.parseInt(question.statement()))));
+                return () -> {};
+            });
+            List<Reply> replies = new ArrayList<>();
+            RemoteQueries.Terms terms = new RemoteQueries.Terms(90_000, bytes -> true);
+            for (String statement : List.of("x".repeat(1_000_000), "200000", "0", "3000", "17")) {
+                Question question = new Question(statement, false, Value.Struct.EMPTY);
+                remoteQueries(server).ask(device.peerKey(), question, terms, replies::add);
+            }
+
+            runUntil(lab, () -> replies.size() == 5);
+            assertThat(replies.removeFirst()).asString().contains("more than 1000000 bytes");
+            assertThat(replies)
+                    .map(reply -> ((Reply.Answered) reply).body())
+                    .containsExactly(bytes(200_000), bytes(0), bytes(3_000), bytes(17));
+        }
+    }
+
+    // ---- attachments, in numbers that production thresholds meet
+
+    @Test
+    void hundreds_of_fetches_at_once_do_not_end_the_session() {
+        AttachmentLab scene = new AttachmentLab();
+        SimulatedPeer owner = scene.peer();
+        SimulatedPeer fetcher = scene.peer(owner);
+        List<Content> thumbnails = shareMany(scene, owner, 300, 100);
+
+        runUntilFetched(scene, fetchAll(scene, fetcher, thumbnails));
+        assertNobodyWasAccused(scene.lab);
+    }
+
+    @Test
+    void fetches_that_queue_on_a_slow_link_are_not_requested_again() {
+        AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
+        SimulatedPeer owner = scene.peer();
+        SimulatedPeer fetcher = scene.peer(owner);
+        List<Content> photos = shareMany(scene, owner, 30, 4 * CHUNK - 100);
+
+        runUntilFetched(scene, fetchAll(scene, fetcher, photos));
+        assertNobodyWasAccused(scene.lab);
+        assertThat(scene.flowedBytes()).isLessThan(31L * 4 * CHUNK);
+    }
+
+    @Test
+    void any_number_of_private_references_do_not_hide_a_shared_one() {
+        AttachmentLab scene = new AttachmentLab();
+        SimulatedPeer owner = scene.peer();
+        SimulatedPeer fetcher = scene.peer(owner);
+        Lab.process(owner)
+                .database()
+                .sync()
+                .restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
+        Content logo = scene.add(owner, bytes(100));
+        for (int i = 0; i < 101; i++) {
+            scene.refer(owner, "drafts", "d" + i, logo);
+        }
+        scene.refer(owner, "p", logo);
+
+        runUntilFetched(scene, fetchAll(scene, fetcher, List.of(logo)));
+    }
+
+    // ---- limits of attachments
+
+    @Test
+    void requests_beyond_the_queue_are_declined_and_made_again() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS, 8)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(owner);
+
+            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 12, 2 * CHUNK)));
+            assertNobodyWasAccused(scene.lab);
+        }
+    }
+
+    @Test
+    void wants_of_attachments_that_nobody_has_do_not_block_the_others() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PEER_WANTS, 2)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(owner);
+            for (int i = 0; i < 3; i++) {
+                Content lost = AttachmentLab.elsewhere(bytes(i + 1));
+                scene.refer(owner, "lost" + i, lost);
+                scene.lab.run(1_000);
+                scene.fetch(fetcher, lost);
+            }
+
+            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 5, 100)));
+        }
+    }
+
+    @Test
+    void a_relay_at_its_limit_takes_attachments_in_turns() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_RELAYED_FETCHES, 1)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(scene.peer(owner));
+
+            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 3, 100)));
+        }
+    }
+
+    @Test
+    void a_fetch_goes_on_after_its_want_has_expired_at_the_relay() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS, 3_000)) {
+            AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(scene.peer(owner));
+
+            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 1, 12 * CHUNK)));
+            assertNobodyWasAccused(scene.lab);
+        }
+    }
+
+    @Test
+    void an_attachment_beyond_the_largest_size_is_refused() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_BYTES, 1_000)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer peer = scene.peer();
+            assertThat(scene.add(peer, bytes(1_000)).length()).isEqualTo(1_000);
+            assertThatThrownBy(() -> scene.add(peer, bytes(1_001))).hasMessageContaining("at most 1000 bytes");
+        }
+    }
+
+    @Test
+    void garbage_beyond_one_collection_goes_with_the_next_ones() {
+        Tuning tuning = Tuning.production()
+                .with(ChannelThreshold.ATTACHMENT_GARBAGE_CANDIDATES, 2)
+                .with(ChannelThreshold.ATTACHMENT_SCAN_ROWS, 2);
+        try (Tuning.Scope scope = install(tuning)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer peer = scene.peer();
+            Content referenced = scene.share(peer, bytes(300_000));
+            for (int i = 1; i <= 3; i++) {
+                attachments(peer).unpin(scene.add(peer, bytes(300_000 + i)).id());
+            }
+            scene.lab.run(45 * 60_000);
+            assertThat(peer.blobs().names()).containsExactly(referenced.id().toString());
+        }
+    }
+
+    @Test
+    void the_part_of_an_abandoned_fetch_goes_after_its_grace() {
+        assertThat(bytesAtResumption(50)).isGreaterThan(4 * CHUNK);
+        assertThat(bytesAtResumption(80)).isEqualTo(CHUNK);
+    }
+
+    /** The first progress that a fetch reports when it is resumed after so many minutes, with a grace of an hour. */
+    private static long bytesAtResumption(int minutes) {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PART_GRACE_MS, 3_600_000)) {
+            AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(owner);
+            Content video = shareMany(scene, owner, 1, 20 * CHUNK).getFirst();
+            AttachmentLab.Watched abandoned = scene.fetch(fetcher, video);
+            runUntil(scene.lab, () -> abandoned.progress.size() >= 10);
+            fetcher.die(false);
+            scene.lab.start(fetcher, List.of(owner), ALL_PHOTOS);
+            scene.lab.run(minutes * 60_000L);
+            AttachmentLab.Watched resumed = scene.fetch(fetcher, video);
+            runUntilFetched(scene, List.of(resumed));
+            return resumed.progress.getFirst();
+        }
+    }
+
+    @Test
+    void chunks_that_arrive_faster_than_they_are_hashed_wait_their_turn() {
+        Tuning tuning = Tuning.production()
+                .with(ChannelThreshold.ATTACHMENT_HASHING_WORKERS, 1)
+                .with(ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS, 1);
+        try (Tuning.Scope scope = install(tuning)) {
+            AttachmentLab scene = new AttachmentLab(Lab.slow(1_000_000_000));
+            SimulatedPeer owner = scene.peer();
+            SimulatedPeer fetcher = scene.peer(owner);
+            Content video = shareMany(scene, owner, 1, 40 * CHUNK).getFirst();
+
+            runUntilFetched(scene, fetchAll(scene, fetcher, List.of(video)));
+            assertThat(read(fetcher, video.id())).isEqualTo(bytes(40 * CHUNK));
+        }
+    }
+
+    // ---- limits of presence
+
+    @Test
+    void a_record_beyond_a_limit_is_left_out() {
+        assertThat(isSeen(Tuning.production(), "x".repeat(200), 100_000)).isTrue();
+        assertThat(isSeen(Tuning.production(), "x".repeat(300), 0)).isFalse();
+        assertThat(isSeen(Tuning.production(), "till", 140_000)).isFalse();
+        for (ChannelThreshold memory :
+                List.of(ChannelThreshold.PRESENCE_ROSTER_BYTES, ChannelThreshold.PRESENCE_UNVERIFIED_BYTES)) {
+            assertThat(isSeen(Tuning.production().with(memory, 2_000), "till", 100))
+                    .isTrue();
+            assertThat(isSeen(Tuning.production().with(memory, 2_000), "till", 3_000))
+                    .isFalse();
+        }
+    }
+
+    /** Whether a peer learns the description of its neighbour. */
+    private static boolean isSeen(Tuning tuning, String name, int metadataBytes) {
+        try (Tuning.Scope scope = install(tuning)) {
+            Lab lab = new Lab();
+            SimulatedPeer watcher = lab.peer(false);
+            SimulatedPeer watched = lab.peer(false);
+            lab.start(watcher, List.of());
+            lab.start(watched, List.of(watcher));
+            PeerDescription description =
+                    new PeerDescription(name, "Linux", "1", "{\"a\":\"" + "x".repeat(metadataBytes) + "\"}");
+            Lab.process(watched).database().presence().introduce(description);
+            lab.run(3_000);
+            return Lab.process(watcher).database().presence().graph().others().stream()
+                    .map(PresenceGraph.Member::description)
+                    .anyMatch(description::equals);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void the_tests_above_reach_both_sides_of_every_threshold() {
+        assertThat(COVERAGE.gaps(ChannelThreshold.values())).isEmpty();
+    }
+
+    /** Attachments of slightly different lengths, whose documents have reached all peers. */
+    private static List<Content> shareMany(AttachmentLab scene, SimulatedPeer owner, int count, int length) {
+        List<Content> contents = IntStream.range(0, count)
+                .mapToObj(i -> scene.share(owner, "p" + i, bytes(length + i)))
+                .toList();
+        scene.lab.run(3_000);
+        return contents;
+    }
+
+    private static List<AttachmentLab.Watched> fetchAll(
+            AttachmentLab scene, SimulatedPeer fetcher, List<Content> contents) {
+        return contents.stream().map(content -> scene.fetch(fetcher, content)).toList();
+    }
+
+    private static void runUntilFetched(AttachmentLab scene, List<AttachmentLab.Watched> fetches) {
+        runUntil(scene.lab, () -> fetches.stream().allMatch(fetch -> fetch.completed != null));
+    }
+
+    private static void runUntil(Lab lab, BooleanSupplier isDone) {
+        for (int second = 0; !isDone.getAsBoolean(); second++) {
+            assertThat(second).as("simulated seconds until done").isLessThan(300);
+            lab.run(1_000);
+        }
+    }
+
+    private static void assertNobodyWasAccused(Lab lab) {
+        assertThat(lab.sent.stream().flatMap(sent -> sent.messages().stream()))
+                .noneMatch(message -> message instanceof Message.Fault fault && fault.code() == FaultCode.PROTOCOL);
+    }
+
+    private static RemoteQueries remoteQueries(SimulatedPeer peer) {
+        return Lab.process(peer).database().remoteQueries();
+    }
+}
