@@ -8,6 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
@@ -102,7 +103,7 @@ final class IndexLife {
             }
         }
         TreeSet<DocumentId> indexed = new TreeSet<>();
-        try (IndexRows rows = source.scanIndex(index, Span.ALL, false, Typing.FLEXIBLE)) {
+        try (IndexRows rows = source.scanIndex(index, Span.ALL, false, Typing.FLEXIBLE, Limits.of(0, Long.MAX_VALUE))) {
             while (rows.next()) {
                 indexed.add(rows.id());
             }

@@ -10,6 +10,7 @@ import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Path;
@@ -105,7 +106,12 @@ class IndexingTest {
         int found = 0;
         try (Published state = Lab.process(peer).database().published();
                 IndexRows rows = state.source(ReadSettings.SHOWN)
-                        .scanIndex(BY_COLOR, new Span(List.of(Value.of(color)), null, null), false, Typing.FLEXIBLE)) {
+                        .scanIndex(
+                                BY_COLOR,
+                                new Span(List.of(Value.of(color)), null, null),
+                                false,
+                                Typing.FLEXIBLE,
+                                Limits.of(0, Long.MAX_VALUE))) {
             while (rows.next()) {
                 found++;
             }
@@ -242,8 +248,8 @@ class IndexingTest {
             lab.run(2_000);
             assertThat(isUsable()).isFalse();
             assertThat(catalogue.of("cars")).containsExactly(BY_COLOR);
-            try (IndexRows rows =
-                    finished.source(ReadSettings.SHOWN).scanIndex(BY_COLOR, Span.ALL, true, Typing.FLEXIBLE)) {
+            try (IndexRows rows = finished.source(ReadSettings.SHOWN)
+                    .scanIndex(BY_COLOR, Span.ALL, true, Typing.FLEXIBLE, Limits.of(0, Long.MAX_VALUE))) {
                 int entries = 0;
                 while (rows.next()) {
                     entries++;

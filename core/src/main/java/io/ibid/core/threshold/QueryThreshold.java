@@ -30,7 +30,16 @@ public enum QueryThreshold implements Threshold {
     RECENT_BATCH_OPERATIONS(Range.tunable(128, 2, 12)),
 
     /** The page cache of a database evicts beyond this size, however large the heap is. */
-    PAGE_CACHE_BYTES(Range.tunable(128 << 20, 2_000, 200_000));
+    PAGE_CACHE_BYTES(Range.tunable(128 << 20, 2_000, 200_000)),
+
+    /** Documents that an index cannot put in order are sorted in one scan while their keys take no more than this. */
+    INDEX_SORT_BYTES(Range.tunable(128 << 20, 1, 2_000)),
+
+    /** Such a sort keeps this much of each key; it reads documents again to order keys that agree so far. */
+    INDEX_SORT_KEY_BYTES(Range.tunable(128, 1, 8)),
+
+    /** Beyond this size a sort or DISTINCT keeps ids instead of documents, even if the statement has memory to spare. */
+    SORT_DOCUMENT_BYTES(Range.tunable(64 << 20, 0, 2_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -8,6 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -83,7 +84,7 @@ enum SourceFault {
         }
 
         @Override
-        public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing) {
+        public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
             Span wrong = switch (fault) {
                 case EXCLUDED_BOUNDS_INCLUDED -> span(span, true);
                 case INCLUDED_BOUNDS_EXCLUDED -> span(span, false);
@@ -97,7 +98,7 @@ enum SourceFault {
                     || (fault == DESCENDING_KEYS_NOT_INVERTED
                             && index.keys().getFirst().descending());
             return new FaultyRows(
-                    store.scanIndex(index, wrong, reverse != inverted, typing), index, span, this, typing);
+                    store.scanIndex(index, wrong, reverse != inverted, typing, limits), index, span, this, typing);
         }
 
         private static Span span(Span span, boolean included) {

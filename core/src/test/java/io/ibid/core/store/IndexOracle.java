@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -42,7 +43,8 @@ final class IndexOracle {
             for (int i = 0; i < spans; i++) {
                 Typing typing = typing();
                 boolean reverse = random.nextBoolean();
-                try (IndexRows rows = source.scanIndex(index, span(index), reverse, typing)) {
+                try (IndexRows rows =
+                        source.scanIndex(index, span(index), reverse, typing, Limits.of(0, Long.MAX_VALUE))) {
                     // Whatever was read before, a cursor that is sent elsewhere gives the same as a new one.
                     for (int span = random.nextInt(1, 4); span > 0; span--) {
                         for (int steps = random.nextInt(4); steps > 0 && rows.next(); steps--) {
@@ -66,7 +68,7 @@ final class IndexOracle {
     }
 
     static void compare(Source source, IndexShape index, Span span, Typing typing, boolean reverse) {
-        try (IndexRows rows = source.scanIndex(index, span, reverse, typing)) {
+        try (IndexRows rows = source.scanIndex(index, span, reverse, typing, Limits.of(0, Long.MAX_VALUE))) {
             compare(source, index, span, typing, reverse, rows);
         }
     }

@@ -13,6 +13,7 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.decision.Transaction;
@@ -71,7 +72,7 @@ class SpillTest {
         for (int i = 0; i < 6; i++) {
             seen.add("d" + i + " " + (source.find(CARS, id("d" + i), Typing.FLEXIBLE) != null));
         }
-        try (IndexRows rows = source.scanIndex(index, Span.ALL, false, Typing.FLEXIBLE)) {
+        try (IndexRows rows = source.scanIndex(index, Span.ALL, false, Typing.FLEXIBLE, Limits.of(0, Long.MAX_VALUE))) {
             while (rows.next()) {
                 seen.add("by index " + rows.id());
             }

@@ -259,7 +259,8 @@ public final class AccessChooser {
                     index,
                     spans.getFirst(),
                     way.order().reverse(),
-                    access.term().typing())) {
+                    access.term().typing(),
+                    scope.limits)) {
                 if (rows.next()) {
                     run = source.estimate(index, new Span(List.of(rows.key(0)), null, null));
                 }

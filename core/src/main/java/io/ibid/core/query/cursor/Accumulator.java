@@ -30,10 +30,10 @@ interface Accumulator {
             case COUNT -> new Count(aggregation.operand(), scope);
             case SUM -> new Sum();
             case AVG -> new Average();
-            case MIN -> new Extreme(-1);
-            case MAX -> new Extreme(1);
+            case MIN -> new Extreme(-1, scope);
+            case MAX -> new Extreme(1, scope);
             case MEDIAN -> new Median(scope);
-            case MID -> new Middle();
+            case MID -> new Middle(scope);
         };
         return aggregation.distinct() ? new Once(accumulator, scope) : accumulator;
     }
@@ -132,9 +132,13 @@ interface Accumulator {
     /** MIN and MAX in the total order, over all values but NULL and MISSING. */
     final class Extreme implements Accumulator {
         private final int sign;
+        private final Scope scope;
         private Value extreme = Value.MISSING;
+        /** The largest size that the value has had. Its group has accounted for a number. */
+        private long bytes = Sizes.OBJECT;
 
-        Extreme(int sign) {
+        Extreme(int sign, Scope scope) {
+            this.scope = scope;
             this.sign = sign;
         }
 
@@ -146,6 +150,11 @@ interface Accumulator {
             int order = Truth.isMissing(extreme) ? 1 : ValueOrder.compare(value, extreme) * sign;
             if (order > 0) {
                 extreme = value;
+                long more = Sizes.of(value) - bytes;
+                if (more > 0) {
+                    scope.memory().grow(more, sign < 0 ? "MIN" : "MAX", "group by fewer keys or take smaller values");
+                    bytes += more;
+                }
             } else if (order == 0) {
                 extreme = Comparison.preferInteger(extreme, value);
             }
@@ -202,8 +211,13 @@ interface Accumulator {
 
     /** MID: half way between the least and the greatest number. */
     final class Middle implements Accumulator {
-        private final Extreme least = new Extreme(-1);
-        private final Extreme greatest = new Extreme(1);
+        private final Extreme least;
+        private final Extreme greatest;
+
+        Middle(Scope scope) {
+            least = new Extreme(-1, scope);
+            greatest = new Extreme(1, scope);
+        }
 
         @Override
         public void add(Value value) {

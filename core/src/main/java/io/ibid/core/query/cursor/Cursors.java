@@ -32,6 +32,7 @@ public final class Cursors {
     private final String text;
 
     private final Profiler profiler;
+    private @Nullable KeptTuples keptTuples;
     /** One statement sees one state of them, however often a join reads it. */
     private final SortedMap<String, List<Value.Struct>> systemRows = new TreeMap<>();
 
@@ -64,7 +65,7 @@ public final class Cursors {
 
     private Cursor opened(Plan plan) {
         return switch (plan) {
-            case Plan.Scan scan -> new ScanCursor(scan, null, null, source, scope);
+            case Plan.Scan scan -> scan(scan, null, null);
             case Plan.SystemScan(Term term, int index) ->
                 new IteratorCursor(systemRows(term).iterator(), term.typing(), scope, index);
             case Plan.IdScan scan -> idScan(scan, null, scan);
@@ -86,20 +87,21 @@ public final class Cursors {
             case Plan.Given(int index) -> new GivenCursor(scope.given.iterator(), scope, index);
             // Only a clock has to tell the two apart.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
-            when !profiler.takesTime() ->
-                new ScanCursor(scan, condition, profiler.stats().tally(scan, false), source, scope);
+            when !profiler.takesTime() -> scan(scan, condition, profiler.stats().tally(scan, false));
             case Plan.Filter(Plan input, Compiled condition, double share) ->
                 new FilterCursor(open(input), condition, scope);
             case Plan.Group group -> new GroupCursor(open(group.input()), scope, group);
             case Plan.Project(Plan input, Projector projector) -> new ProjectCursor(open(input), projector, scope);
-            case Plan.Distinct(Plan input) -> new DistinctCursor(open(input), scope);
+            case Plan.Distinct(Plan input) -> {
+                KeptTuples memory = keptTuples();
+                yield new DistinctCursor(open(input), scope, memory);
+            }
             case Plan.Sort(Plan input, List<Plan.SortKey> keys, Plan.Bounds bounds, int presorted) -> {
                 long limit = limit(bounds);
                 long offset = offset(bounds);
                 long kept = limit == 0 ? 0 : limit > Long.MAX_VALUE - offset ? Long.MAX_VALUE : limit + offset;
-                yield presorted > 0
-                        ? new RunSortCursor(open(input), scope, keys, presorted, kept)
-                        : new SortCursor(open(input), scope, keys, kept);
+                KeptTuples memory = keptTuples();
+                yield new SortCursor(open(input), scope, memory, keys, presorted, kept);
             }
             case Plan.Slice(Plan input, Plan.Bounds bounds) -> {
                 long limit = limit(bounds);
@@ -107,6 +109,25 @@ public final class Cursors {
                 yield new SliceCursor(open(input), limit, offset);
             }
         };
+    }
+
+    /** Made when the first sort is opened, which is before the scans below it are. */
+    private KeptTuples keptTuples() {
+        if (keptTuples == null) {
+            keptTuples = new KeptTuples(source, scope);
+        }
+        return keptTuples;
+    }
+
+    private void readsDocuments(int index, Term term) {
+        if (keptTuples != null) {
+            keptTuples.readsDocuments(index, term);
+        }
+    }
+
+    private Cursor scan(Plan.Scan scan, @Nullable Compiled condition, @Nullable Tally tally) {
+        readsDocuments(scan.index(), scan.term());
+        return new ScanCursor(scan, condition, tally, source, scope);
     }
 
     /**
@@ -119,6 +140,7 @@ public final class Cursors {
             case Plan.Spans.Known(List<Span> known) -> known;
             case Plan.Spans.Sought sought -> sought(scan, sought, scope);
         };
+        readsDocuments(scan.index(), scan.term());
         return new IndexCursor(scan, spans, source, scope, admission, profiler.meter(scan, owner));
     }
 
@@ -130,6 +152,7 @@ public final class Cursors {
 
     private Cursor idScan(Plan.IdScan scan, @Nullable Admission admission, Plan owner) {
         Iterator<DocumentId> ids = Identifiers.of(scan.ids(), scope, text).iterator();
+        readsDocuments(scan.index(), scan.term());
         return new IdCursor(scan, ids, source, scope, admission, profiler.meter(scan, owner));
     }
 

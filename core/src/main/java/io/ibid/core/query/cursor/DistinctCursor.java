@@ -19,11 +19,15 @@ import org.jspecify.annotations.Nullable;
  * is shown, whichever came first.
  */
 final class DistinctCursor implements Cursor {
+    private static final String REMEDY = "narrow the WHERE clause or select fewer fields";
+
     private final Cursor input;
     private final Scope scope;
+    private final KeptTuples memory;
     private @Nullable Iterator<Tuple> tuples;
 
-    DistinctCursor(Cursor input, Scope scope) {
+    DistinctCursor(Cursor input, Scope scope, KeptTuples memory) {
+        this.memory = memory;
         this.input = input;
         this.scope = scope;
     }
@@ -36,7 +40,7 @@ final class DistinctCursor implements Cursor {
         if (!tuples.hasNext()) {
             return false;
         }
-        tuples.next().restore(scope);
+        memory.restore(tuples.next());
         return true;
     }
 
@@ -48,15 +52,13 @@ final class DistinctCursor implements Cursor {
             if (output == null) {
                 throw new AssertionError("DISTINCT before the projection");
             }
-            Tuple tuple = Tuple.of(scope, List.of(), number++);
             Key key = new Key(output.value());
-            Tuple first = firsts.putIfAbsent(key, tuple);
+            Tuple first = firsts.get(key);
             if (first == null) {
-                scope.memory()
-                        .grow(
-                                tuple.bytes() + 2 * Sizes.OBJECT + Sizes.of(key.row),
-                                "DISTINCT",
-                                "narrow the WHERE clause or select fewer fields");
+                firsts.put(key, memory.keep(Tuple.of(scope, List.of(), number++), "DISTINCT", REMEDY));
+                // The key of a row that is a document is a decoded copy of it.
+                long copies = output.document() == null ? 1 : 2;
+                scope.memory().grow(3 * Sizes.OBJECT + copies * Sizes.of(key.row), "DISTINCT", REMEDY);
             } else if (first.output() != null) {
                 Value.Struct shown = first.output().value();
                 Value preferred = Comparison.preferInteger(shown, key.row);

@@ -7,6 +7,7 @@ import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,6 +78,7 @@ final class GroupCursor implements Cursor {
                 group.accumulators[i].add(operand == null ? Value.TRUE : operand.evaluate(scope));
             }
         }
+        Arrays.fill(scope.rows, null); // a sort of the groups would count the last document once for each
         return byKey;
     }
 

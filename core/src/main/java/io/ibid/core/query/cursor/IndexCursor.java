@@ -131,9 +131,9 @@ final class IndexCursor implements Cursor {
 
     private IndexRows scanned(Span span) {
         return scan.order().stable()
-                ? new StableEntries(scan, source, span)
+                ? new StableEntries(scan, source, scope, span)
                 : source.scanIndex(
-                        scan.shape(), span, scan.order().reverse(), scan.term().typing());
+                        scan.shape(), span, scan.order().reverse(), scan.term().typing(), scope.limits);
     }
 
     @Override

@@ -3,79 +3,103 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts its input in memory. With a limit it holds no more rows than the limit lets through, in a heap whose top is the row to give up
- * next.
+ * Sorts its input in memory, one run at a time. A run is the rows that agree in the keys by which the input is sorted already, or the
+ * whole input if there are none. With a limit it holds no more rows than are still needed, in a heap whose top is the row to give up
+ * next, and it reads no run after the last needed row.
  */
 final class SortCursor implements Cursor {
+    private static final long ALL = Long.MAX_VALUE;
+
     private final Cursor input;
     private final Scope scope;
+    private final KeptTuples memory;
     private final List<Plan.SortKey> keys;
     private final Comparator<Tuple> order;
-    private final long kept;
-    private @Nullable List<Tuple> sorted;
-    private int position;
+    private final int presorted;
+    private long needed;
+    private long number;
+    private boolean ended;
+
+    /** The rest of the current run, the next row last. */
+    private List<Tuple> run = new ArrayList<>();
+
+    /** The first row of the next run. */
+    private @Nullable Tuple ahead;
 
     /**
-     * @param kept how many of the first rows are needed
+     * @param presorted how many of the first keys the input is sorted by
+     * @param needed how many of the first rows are needed; {@link Long#MAX_VALUE} for all
      */
-    SortCursor(Cursor input, Scope scope, List<Plan.SortKey> keys, long kept) {
+    SortCursor(Cursor input, Scope scope, KeptTuples memory, List<Plan.SortKey> keys, int presorted, long needed) {
         this.input = input;
         this.scope = scope;
+        this.memory = memory;
         this.keys = keys;
-        this.kept = kept;
         this.order = (a, b) -> a.compareTo(b, keys);
+        this.presorted = presorted;
+        this.needed = needed;
     }
 
     @Override
     public boolean next() {
-        if (sorted == null) {
-            sorted = sort();
+        if (run.isEmpty() && needed > 0) {
+            run = readRun();
+            needed -= needed == ALL ? 0 : run.size();
         }
-        if (position == sorted.size()) {
+        if (run.isEmpty()) {
             return false;
         }
-        Tuple tuple = sorted.get(position);
-        // The tuple is not needed again; its memory may go before the last row does.
-        sorted.set(position++, null);
-        scope.memory().shrink(tuple.bytes());
-        tuple.restore(scope);
+        Tuple tuple = run.removeLast();
+        memory.release(tuple);
+        memory.restore(tuple);
         return true;
     }
 
-    private List<Tuple> sort() {
-        if (kept == 0) {
-            return new ArrayList<>();
+    private List<Tuple> readRun() {
+        Tuple first = ahead;
+        ahead = null;
+        if (first == null) {
+            first = read();
+        } else {
+            first.restore(scope); // a join continues from the rows in the scope
         }
-        List<Tuple> all = new ArrayList<>();
-        PriorityQueue<Tuple> first = new PriorityQueue<>(Collections.reverseOrder(order));
-        for (long number = 0; input.next(); number++) {
-            Tuple tuple = Tuple.of(scope, keys, number);
-            if (kept == Long.MAX_VALUE) {
-                grow(tuple);
-                all.add(tuple);
-            } else if (first.size() < kept) {
-                grow(tuple);
-                first.add(tuple);
-            } else if (order.compare(tuple, first.peek()) < 0) {
-                scope.memory().shrink(first.remove().bytes());
-                grow(tuple);
-                first.add(tuple);
+        List<Tuple> rows = new ArrayList<>();
+        if (first == null) {
+            return rows;
+        }
+        PriorityQueue<Tuple> best = new PriorityQueue<>(order.reversed());
+        for (Tuple tuple = first; tuple != null; tuple = read()) {
+            if (!tuple.agrees(first, presorted)) {
+                ahead = tuple;
+                break;
+            }
+            if (needed == ALL) {
+                rows.add(keep(tuple));
+            } else if (best.size() < needed) {
+                best.add(keep(tuple));
+            } else if (order.compare(tuple, best.element()) < 0) {
+                memory.release(best.remove());
+                best.add(keep(tuple));
             }
         }
-        all.addAll(first);
-        all.sort(order);
-        return all;
+        rows.addAll(best);
+        rows.sort(order.reversed());
+        return rows;
     }
 
-    private void grow(Tuple tuple) {
-        scope.memory().grow(tuple.bytes(), "ORDER BY", "narrow the WHERE clause or add a LIMIT");
+    private @Nullable Tuple read() {
+        ended = ended || !input.next();
+        return ended ? null : Tuple.of(scope, keys, number++);
+    }
+
+    private Tuple keep(Tuple tuple) {
+        return memory.keep(tuple, "ORDER BY", "narrow the WHERE clause or add a LIMIT");
     }
 
     @Override

@@ -3,22 +3,29 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.query.access.IndexSpans;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
+import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A span of an index from its end, but entries with the same keys in the order of their ids, as a sort would leave them. It looks one entry
- * ahead; where several have the same keys it reads these forwards and then passes over them.
+ * ahead; where several have the same keys it reads these forwards and then passes over them. Where that would repeat a sort for each group of
+ * equal keys, it collects the ids of the group instead.
  */
 final class StableEntries implements IndexRows {
     private final Plan.IndexScan scan;
     private final Source source;
+    private final Scope scope;
     private final IndexRows backwards;
     /** Whether {@link #backwards} stands on an entry that was not given yet. */
     private boolean ahead;
@@ -29,18 +36,32 @@ final class StableEntries implements IndexRows {
     /** The entries that have these keys, where there are several. */
     private @Nullable IndexRows same;
 
-    StableEntries(Plan.IndexScan scan, Source source, Span span) {
+    /** The collected entries of a group that are still to come, the next one first. */
+    private final Deque<Collected> collected = new ArrayDeque<>();
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Collected(Value[] keys, DocumentId id, long bytes) {}
+
+    StableEntries(Plan.IndexScan scan, Source source, Scope scope, Span span) {
+        this.scope = scope;
         this.scan = scan;
         this.source = source;
         this.backwards = open(span, true);
     }
 
     private IndexRows open(Span span, boolean reverse) {
-        return source.scanIndex(scan.shape(), span, reverse, scan.term().typing());
+        return source.scanIndex(scan.shape(), span, reverse, scan.term().typing(), scope.limits);
     }
 
     @Override
     public boolean next() {
+        if (!collected.isEmpty()) {
+            Collected next = collected.pop();
+            scope.memory().shrink(next.bytes);
+            keys = next.keys;
+            id = next.id;
+            return true;
+        }
         if (same != null) {
             if (same.next()) {
                 return true;
@@ -48,6 +69,7 @@ final class StableEntries implements IndexRows {
             same.close();
             same = null;
             while (ahead && isSame()) {
+                scope.limits.check();
                 ahead = backwards.next();
             }
         } else if (!started) {
@@ -57,17 +79,38 @@ final class StableEntries implements IndexRows {
         if (!ahead) {
             return false;
         }
+        DocumentId current = advance();
+        while (ahead && isSame()) {
+            if (collected.isEmpty() && !backwards.isSortedInMemory()) {
+                same = open(group(), false);
+                return same.next();
+            }
+            collect(current);
+            current = advance();
+        }
+        return true;
+    }
+
+    /** Takes the entry that {@link #backwards} stands on, and looks at the one after it. */
+    private DocumentId advance() {
         keys = new Value[scan.shape().keys().size()];
         for (int i = 0; i < keys.length; i++) {
             keys[i] = backwards.key(i);
         }
-        id = backwards.id();
+        DocumentId taken = backwards.id();
+        id = taken;
         ahead = backwards.next();
-        if (ahead && isSame()) {
-            same = open(group(), false);
-            return same.next();
-        }
-        return true;
+        return taken;
+    }
+
+    /** The keys are long and mostly identical, so entries share them. Equal keys can still differ, as 1 and 1.0 do. */
+    private void collect(DocumentId current) {
+        scope.limits.check();
+        Collected last = collected.peek();
+        boolean shares = last != null && Arrays.equals(last.keys, keys);
+        long bytes = 4 * Sizes.OBJECT + Sizes.of(current.value()) + (shares ? 0 : Sizes.of(keys));
+        scope.memory().grow(bytes, "ORDER BY", "narrow the WHERE clause");
+        collected.push(new Collected(last != null && shares ? last.keys : keys, current, bytes));
     }
 
     private boolean isSame() {

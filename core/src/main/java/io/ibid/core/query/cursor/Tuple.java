@@ -27,6 +27,10 @@ record Tuple(
         return new Tuple(scope.rows.clone(), scope.groupKeys, scope.aggregates, scope.output, keys, number);
     }
 
+    Tuple withRows(@Nullable Row[] others) {
+        return new Tuple(others, groupKeys, aggregates, output, keys, number);
+    }
+
     void restore(Scope scope) {
         System.arraycopy(rows, 0, scope.rows, 0, rows.length);
         scope.groupKeys = groupKeys;
@@ -35,7 +39,7 @@ record Tuple(
     }
 
     long bytes() {
-        long bytes = 4 * Sizes.OBJECT + Sizes.of(keys) + Sizes.of(groupKeys) + Sizes.of(aggregates);
+        long bytes = 2 * Sizes.OBJECT + Sizes.of(keys) + Sizes.of(groupKeys) + Sizes.of(aggregates);
         for (Row row : rows) {
             bytes += row == null ? 8 : row.memoryBytes();
         }

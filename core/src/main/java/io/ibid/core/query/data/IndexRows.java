@@ -38,6 +38,11 @@ public interface IndexRows extends AutoCloseable {
         return false;
     }
 
+    /** Whether the entry at hand had to be sorted with its neighbours, so that opening a span among them would read them all again. */
+    default boolean isSortedInMemory() {
+        return false;
+    }
+
     @Override
     void close();
 }

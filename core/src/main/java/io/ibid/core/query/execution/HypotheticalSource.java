@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
@@ -78,7 +79,7 @@ final class HypotheticalSource implements Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
         throw new AssertionError("an index that does not exist: " + index);
     }
 

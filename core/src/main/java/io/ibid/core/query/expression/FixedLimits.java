@@ -24,6 +24,11 @@ final class FixedLimits implements Limits {
     }
 
     @Override
+    public long availableBytes() {
+        return memoryBytesMax - memoryBytes;
+    }
+
+    @Override
     public void release(long bytes) {
         memoryBytes -= bytes;
     }

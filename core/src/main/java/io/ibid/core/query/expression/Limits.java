@@ -18,6 +18,11 @@ public interface Limits {
     /** Takes memory for a sort, a group or a result that cannot stream; false when the statement or the process may not have more. */
     boolean reserve(long bytes);
 
+    /** How much {@link #reserve} would grant now, for work that can trade memory for reads. */
+    default long availableBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Gives back what {@link #reserve} took. */
     void release(long bytes);
 

@@ -8,6 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.DocumentScan;
 import io.ibid.core.store.read.IdRange;
@@ -87,16 +88,16 @@ final class TransactionSource implements Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
         if (!pendings.touches(index.collection())) {
-            return base.found(index, span, reverse, typing);
+            return base.found(index, span, reverse, typing, limits);
         }
         PendingStorage storage = pendings.flush();
         PendingEntries written = entries.computeIfAbsent(
                 new TypedIndex(index, typing),
                 unused -> pendings.attach(
                         new PendingEntries(image, storage, entries.size(), index, typing, hideHusks())));
-        return written.mergedWith(base.found(index, span, reverse, typing), span, reverse);
+        return written.mergedWith(base.found(index, span, reverse, typing, limits), span, reverse);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ibid.core.index.EntryWriter;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentEntries;
@@ -16,17 +17,19 @@ import io.ibid.core.value.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What a statement sees of the entries of an index, and of the documents behind them, at one moment. Immutable. */
+/** What a statement sees of the entries of an index, and of the documents behind them, at one moment. One thread. */
 final class EntryReader {
 
     private final Image image;
     private final Index index;
     private final ReadSettings settings;
     private final Typing typing;
+    private final Limits limits;
     private final boolean isAffected;
     private final byte[] documents;
 
-    EntryReader(Image image, Index index, ReadSettings settings, Typing typing) {
+    EntryReader(Image image, Index index, ReadSettings settings, Typing typing, Limits limits) {
+        this.limits = limits;
         this.image = image;
         this.index = index;
         this.settings = settings;
@@ -41,6 +44,11 @@ final class EntryReader {
 
     EntryFormat format() {
         return index.format();
+    }
+
+    /** Of the statement that reads. */
+    Limits limits() {
+        return limits;
     }
 
     Typing typing() {
@@ -86,12 +94,17 @@ final class EntryReader {
 
     /** The document of an entry. */
     Record record(Entry entry) {
-        byte[] stored = new byte[documents.length + entry.key().length - entry.idAt()];
+        return record(entry.key(), entry.idAt());
+    }
+
+    /** The document whose id stands in a key from {@code idAt} on. */
+    private Record record(byte[] key, int idAt) {
+        byte[] stored = new byte[documents.length + key.length - idAt];
         System.arraycopy(documents, 0, stored, 0, documents.length);
-        System.arraycopy(entry.key(), entry.idAt(), stored, documents.length, stored.length - documents.length);
+        System.arraycopy(key, idAt, stored, documents.length, stored.length - documents.length);
         byte[] value = image.snapshot().get(stored);
         if (value == null) {
-            throw Corruption.of(entry.key(), "an index has an entry of a document that does not exist", null);
+            throw Corruption.of(key, "an index has an entry of a document that does not exist", null);
         }
         return image.record(stored, index.shape().collection(), documents.length, value);
     }
@@ -101,6 +114,11 @@ final class EntryReader {
     Found find(Entry entry) {
         Record record = record(entry);
         return record.isVisible(settings.hideHusks()) ? Found.of(format(), record, typing) : null;
+    }
+
+    /** Reads a document again that was found before, by its id as an ordered key. */
+    Found find(byte[] id) {
+        return Found.of(format(), record(id, 0), typing);
     }
 
     /** Whether it is this entry under which the statement finds the document. */

@@ -56,7 +56,7 @@ final class EntryRows implements FoundRows {
         if (group != null && group.next()) {
             return true;
         }
-        group = null;
+        closeGroup();
         boolean ended = closed || beyond || range.isEmpty();
         for (byte[] key = ended ? null : cursor.nextKey(); key != null; key = cursor.nextKey()) {
             if (roaming && Arrays.compareUnsigned(key, range.to()) >= 0) {
@@ -65,6 +65,7 @@ final class EntryRows implements FoundRows {
             }
             Entry next = read(reader, key, cursor.value(NOTHING) == 0 ? NOTHING : cursor.value());
             if (reader.isUnseen(next)) {
+                reader.limits().check();
                 continue;
             }
             if (reader.isCertain(next)) {
@@ -72,11 +73,11 @@ final class EntryRows implements FoundRows {
                 return true;
             }
             if ((next.flags() & Entry.CUT) != 0) {
-                SortedRows rows = openGroup(next.cutPrefix());
-                if (rows.next()) {
-                    group = rows;
+                group = openGroup(next.cutPrefix());
+                if (group.next()) {
                     return true;
                 }
+                closeGroup();
                 continue;
             }
             Found its = reader.find(next);
@@ -84,6 +85,7 @@ final class EntryRows implements FoundRows {
                 found = its;
                 return true;
             }
+            reader.limits().check();
         }
         return false;
     }
@@ -104,7 +106,7 @@ final class EntryRows implements FoundRows {
         entry = null;
         found = null;
         values = null;
-        group = null;
+        closeGroup();
         beyond = false;
         cursor.seek(range.from());
         return true;
@@ -125,9 +127,10 @@ final class EntryRows implements FoundRows {
         byte[] to = Arrays.compareUnsigned(end, range.to()) < 0 ? end : range.to();
         // A reverse cursor goes on at or below what it seeks; the prefix itself is never a key.
         cursor.seek(reverse ? prefix : end);
-        return new SortedRows(reverse, sink -> {
+        return new SortedRows(reader, reverse, sink -> {
             try (Cursor entries = reader.image().snapshot().scan(from, to, false)) {
                 while (entries.next()) {
+                    reader.limits().check();
                     Entry cut = read(reader, entries);
                     Found its = reader.isUnseen(cut) ? null : reader.find(cut);
                     if (its != null && reader.isEntryOf(cut, its) && range.contains(its.wholeKey())) {
@@ -136,6 +139,18 @@ final class EntryRows implements FoundRows {
                 }
             }
         });
+    }
+
+    private void closeGroup() {
+        if (group != null) {
+            group.close();
+            group = null;
+        }
+    }
+
+    @Override
+    public boolean isSortedInMemory() {
+        return group != null;
     }
 
     private Entry entry() {
@@ -194,6 +209,7 @@ final class EntryRows implements FoundRows {
     public void close() {
         if (!closed) {
             closed = true;
+            closeGroup();
             cursor.close();
             snapshot.close();
         }

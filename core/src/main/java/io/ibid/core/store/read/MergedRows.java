@@ -64,6 +64,11 @@ public final class MergedRows implements FoundRows {
     }
 
     @Override
+    public boolean isSortedInMemory() {
+        return current.isSortedInMemory();
+    }
+
+    @Override
     public void close() {
         one.close();
         other.close();

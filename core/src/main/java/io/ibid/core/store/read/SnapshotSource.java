@@ -10,6 +10,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -60,14 +61,14 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing) {
-        return found(index, span, reverse, typing);
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+        return found(index, span, reverse, typing, limits);
     }
 
-    public FoundRows found(IndexShape shape, Span span, boolean reverse, Typing typing) {
+    public FoundRows found(IndexShape shape, Span span, boolean reverse, Typing typing, Limits limits) {
         Image image = snapshot.image();
         Index index = image.indexes().finished(shape);
-        EntryReader reader = new EntryReader(image, index, settings, typing);
+        EntryReader reader = new EntryReader(image, index, settings, typing, limits);
         SpanRange range = index.format().range(span);
         EntryRows entries = new EntryRows(snapshot, reader, range, reverse);
         return reader.isAffected()

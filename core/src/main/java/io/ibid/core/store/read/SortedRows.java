@@ -1,77 +1,180 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts documents that a walk finds in no order, in bounded memory: it keeps the first so many, gives them, and walks again for the next
- * ones. Slow for many, but many are rare: long values that begin alike, fields that a typing hides. One thread.
+ * Sorts documents that an index does not have in order: long values that begin alike, and fields that a typing hides. One thread.
+ *
+ * <p>One scan collects a {@link Position} of bounded size for each document, and each document is read again when its turn comes. If
+ * the positions need more than half of the statement's memory, the scan keeps the first ones and is repeated for the rest.
  */
 final class SortedRows extends StandingRows {
+    /** Memory is reserved in steps of this size. The first step is free, so small sorts never ask. */
+    private static final int STEP_BYTES = 64 << 10;
 
-    /** A walk that gives the same documents every time, each at least once. */
+    /** A position, its two arrays and its node in the tree. */
+    private static final int OVERHEAD_BYTES = 112;
+
+    /** Gives the same documents every time, in any order, each at least once. */
     @FunctionalInterface
-    interface Walk {
+    interface Scan {
         void forEach(Consumer<Found> sink);
     }
 
-    static final int DOCUMENTS_MAX = 1000;
-    static final int BYTES_MAX = 4 << 20;
+    /**
+     * The place of a document in the order. Its key is abbreviated against {@link #reference}, since the keys mostly begin alike.
+     *
+     * @param shared how many bytes the key has in common with the reference
+     * @param rest the bytes that follow those
+     * @param isTruncated whether the key has more bytes after {@code rest}
+     * @param id the document's id as an ordered key
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Position(int shared, byte[] rest, boolean isTruncated, byte[] id) {
+        int bytes() {
+            return OVERHEAD_BYTES + rest.length + id.length;
+        }
+    }
 
-    private final boolean reverse;
-    private final Walk walk;
-    private final TreeMap<byte[], Found> kept = new TreeMap<>(Arrays::compareUnsigned);
-    private int keptBytes;
-    private boolean walked;
-    private boolean isComplete;
-    private byte @Nullable [] last;
+    private record Loaded(Position position, Found found) {}
 
-    SortedRows(boolean reverse, Walk walk) {
-        this.reverse = reverse;
-        this.walk = walk;
+    private final EntryReader reader;
+    private final Scan scan;
+    private final Limits limits;
+    private final Comparator<Position> order;
+    private final TreeSet<Position> kept;
+
+    /** The first key that the scan gave. */
+    private byte @Nullable [] reference;
+
+    /** The document that the scan gave last, which need not be read again. */
+    private @Nullable Loaded newest;
+
+    /** Everything up to here has been returned. */
+    private @Nullable Position returned;
+
+    /** The first position that the last scan left out. Everything between {@link #returned} and this one is kept. */
+    private @Nullable Position firstLeftOut;
+
+    private boolean hasScanned;
+    private long keptBytes;
+    private long reservedBytes;
+
+    SortedRows(EntryReader reader, boolean reverse, Scan scan) {
+        this.reader = reader;
+        this.scan = scan;
+        this.limits = reader.limits();
+        Comparator<Position> ascending = this::compare;
+        this.order = reverse ? ascending.reversed() : ascending;
+        this.kept = new TreeSet<>(order);
     }
 
     @Override
     public boolean next() {
-        if (kept.isEmpty() && !(walked && isComplete)) {
-            walked = true;
-            isComplete = true;
+        if (kept.isEmpty() && (!hasScanned || firstLeftOut != null)) {
+            hasScanned = true;
+            firstLeftOut = null;
             keptBytes = 0;
-            walk.forEach(this::keep);
+            scan.forEach(this::keep);
         }
-        Map.Entry<byte[], Found> next = reverse ? kept.pollLastEntry() : kept.pollFirstEntry();
+        Position next = kept.pollFirst();
         if (next == null) {
+            close();
             return false;
         }
-        last = next.getKey();
-        standOn(next.getValue());
+        returned = next;
+        standOn(load(next));
+        return true;
+    }
+
+    @Override
+    public boolean isSortedInMemory() {
         return true;
     }
 
     private void keep(Found found) {
-        byte[] key = found.wholeKey();
-        if (last != null && Arrays.compareUnsigned(key, last) * (reverse ? -1 : 1) <= 0) {
+        Position position = positionOf(found);
+        newest = new Loaded(position, found);
+        if ((returned != null && order.compare(position, returned) <= 0)
+                || (firstLeftOut != null && order.compare(position, firstLeftOut) >= 0)
+                || !kept.add(position)) {
             return;
         }
-        if (kept.put(key, found) == null) {
-            keptBytes += bytes(found);
-        }
-        while (kept.size() > DOCUMENTS_MAX || (keptBytes > BYTES_MAX && kept.size() > 1)) {
-            Found dropped = (reverse ? kept.pollFirstEntry() : kept.pollLastEntry()).getValue();
-            keptBytes -= bytes(dropped);
-            isComplete = false;
+        keptBytes += position.bytes();
+        while (kept.size() > 1 && !fits()) {
+            Position last = kept.removeLast();
+            keptBytes -= last.bytes();
+            firstLeftOut = last;
         }
     }
 
-    private static int bytes(Found found) {
-        return found.wholeKey().length + found.record().sizeBytes();
+    /** Leaves at least as much memory to the rest of the statement as it takes. */
+    private boolean fits() {
+        if (QueryThreshold.INDEX_SORT_BYTES.isExceededBy(keptBytes)) {
+            return false;
+        }
+        if (keptBytes > reservedBytes + STEP_BYTES) {
+            if (limits.availableBytes() < reservedBytes + 2 * STEP_BYTES || !limits.reserve(STEP_BYTES)) {
+                return false;
+            }
+            reservedBytes += STEP_BYTES;
+        }
+        return true;
+    }
+
+    private Position positionOf(Found found) {
+        byte[] key = found.wholeKey();
+        if (reference == null) {
+            reference = key;
+        }
+        int mismatch = Arrays.mismatch(key, reference);
+        int shared = mismatch < 0 ? key.length : mismatch;
+        int end = shared + QueryThreshold.INDEX_SORT_KEY_BYTES.cap(key.length - shared);
+        return new Position(
+                shared,
+                Arrays.copyOfRange(key, shared, end),
+                end < key.length,
+                found.record().id().orderedKey());
+    }
+
+    private int compare(Position a, Position b) {
+        if (a.shared != b.shared) {
+            return a.shared < b.shared ? compareToReference(a) : -compareToReference(b);
+        }
+        int rests = Arrays.compareUnsigned(a.rest, b.rest);
+        if (rests != 0 || !(a.isTruncated || b.isTruncated) || Arrays.equals(a.id, b.id)) {
+            return rests;
+        }
+        limits.check();
+        return Arrays.compareUnsigned(load(a).wholeKey(), load(b).wholeKey());
+    }
+
+    /** Also its order against every key that follows the reference for longer. */
+    private int compareToReference(Position position) {
+        return position.rest.length == 0
+                ? -1
+                : Byte.compareUnsigned(position.rest[0], Objects.requireNonNull(reference)[position.shared]);
+    }
+
+    private Found load(Position position) {
+        Loaded known = newest;
+        return known != null && Arrays.equals(known.position.id, position.id) ? known.found : reader.find(position.id);
     }
 
     @Override
     public void close() {
         kept.clear();
+        firstLeftOut = null;
+        if (reservedBytes > 0) {
+            limits.release(reservedBytes);
+            reservedBytes = 0;
+        }
     }
 }

@@ -27,7 +27,7 @@ final class StrayRows {
 
     static FoundRows open(EntryReader reader, Span span, SpanRange range, boolean reverse) {
         Span candidates = candidates(reader, span);
-        return new SortedRows(reverse, sink -> {
+        return new SortedRows(reader, reverse, sink -> {
             if (candidates != null) {
                 SpanRange entries = reader.format().range(candidates);
                 walk(reader, entries.from(), entries.to(), range, false, sink);
@@ -41,6 +41,7 @@ final class StrayRows {
             EntryReader reader, byte[] from, byte[] to, SpanRange range, boolean isLoose, Consumer<Found> sink) {
         try (Cursor cursor = reader.image().snapshot().scan(from, to, false)) {
             while (cursor.next()) {
+                reader.limits().check();
                 Entry entry = EntryRows.read(reader, cursor);
                 if (isLoose || !(reader.isUnseen(entry) || reader.isCertain(entry))) {
                     Found found = reader.find(entry);

@@ -1,0 +1,134 @@
+package io.ibid.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Documents that an index does not have in order are sorted beside it: all of them, at a bounded cost. */
+class IndexSortTest {
+    private static final String ALIKE = "x".repeat(1_100);
+    private static final String BY_INDEX = "SELECT _id FROM cars USE INDEX 'i' WHERE s > 'x' ORDER BY s";
+
+    private final TestStore store = new TestStore(1);
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void large_documents_do_not_push_others_out() {
+        String blob = "b".repeat(2_200_000);
+        fill(3, i -> "\"s\":\"" + ALIKE + i + "\",\"blob\":\"" + (i < 2 ? blob : "") + "\"");
+
+        assertThat(ids(BY_INDEX, new Steps(1 << 30))).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void keys_that_do_not_fit_into_memory_take_more_scans_and_leave_nothing_reserved() {
+        fill(2_000, i -> "\"s\":\"" + ALIKE + (10_000 + i) + "\"");
+        Steps ample = new Steps(1 << 30);
+        Steps scarce = new Steps(150_000);
+
+        assertThat(ids(BY_INDEX, ample)).isEqualTo(numbers(2_000));
+        assertThat(ids(BY_INDEX, scarce)).isEqualTo(numbers(2_000));
+        assertThat(ample.steps).isLessThan(3 * 2_000);
+        assertThat(scarce.steps).isGreaterThan(ample.steps);
+        assertThat(ample.availableBytes()).isEqualTo(1 << 30);
+        assertThat(scarce.availableBytes()).isEqualTo(150_000);
+    }
+
+    @Test
+    void descending_order_with_many_ties_does_not_sort_again_for_each() {
+        fill(600, i -> "\"s\":\"" + ALIKE + (2_000 - i / 3) + "\"");
+        Steps limits = new Steps(1 << 30);
+
+        assertThat(ids(BY_INDEX + " DESC", limits)).isEqualTo(numbers(600));
+        assertThat(limits.steps).isLessThan(5 * 600);
+    }
+
+    @Test
+    void the_scan_before_the_first_row_can_be_cancelled() {
+        fill(200, i -> "\"s\":\"" + ALIKE + i + "\"");
+        Steps limits = new Steps(1 << 30);
+        limits.stepsMax = 50;
+
+        assertThatThrownBy(() -> ids(BY_INDEX + " LIMIT 1", limits)).hasMessage("cancelled");
+    }
+
+    private void fill(int count, IntFunction<String> fields) {
+        store.createIndex("i", true, "s");
+        store.work(100, 100);
+        for (int i = 0; i < count; i++) {
+            store.upsert("{\"_id\":" + i + "," + fields.apply(i) + "}");
+        }
+    }
+
+    private static List<Long> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Long::valueOf).toList();
+    }
+
+    private List<Long> ids(String text, Limits limits) {
+        try (Published snapshot = store.store.published();
+                Result result = Statement.prepare(text, StatementOptions.FLEXIBLE)
+                        .execute(snapshot.source(ReadSettings.SHOWN), Value.Struct.EMPTY, limits)) {
+            return result.rest().stream()
+                    .map(row -> ((Value.Int) row.value().get("_id")).value())
+                    .toList();
+        }
+    }
+
+    /** Counts checks, of which there is one for each document that a scan or a comparison reads. */
+    private static final class Steps implements Limits {
+        private long availableBytes;
+        private long steps;
+        private long stepsMax = Long.MAX_VALUE;
+
+        Steps(long availableBytes) {
+            this.availableBytes = availableBytes;
+        }
+
+        @Override
+        public void check() {
+            if (++steps > stepsMax) {
+                throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled");
+            }
+        }
+
+        @Override
+        public boolean reserve(long bytes) {
+            boolean fits = bytes <= availableBytes;
+            availableBytes -= fits ? bytes : 0;
+            return fits;
+        }
+
+        @Override
+        public long availableBytes() {
+            return availableBytes;
+        }
+
+        @Override
+        public void release(long bytes) {
+            availableBytes += bytes;
+        }
+
+        @Override
+        public long nowMs() {
+            return 0;
+        }
+    }
+}
