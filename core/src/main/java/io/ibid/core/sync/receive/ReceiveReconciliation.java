@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
@@ -56,6 +57,13 @@ final class ReceiveReconciliation {
     private Set<Long> compared = Collections.emptySet();
 
     private Runnable whenCompared = () -> {};
+
+    /** Collections whose {@link UnselectedCopies} were named since the last daily comparison began: once for all their queries. */
+    private Set<String> copiesNamed = Collections.emptySet();
+
+    /** By collection: where the next comparison continues with the copies that the last one had no room for. */
+    private Map<String, Long> copiesLeft = Collections.emptyMap();
+
     private boolean closed;
 
     /** One query under way. */
@@ -67,6 +75,10 @@ final class ReceiveReconciliation {
 
         @Nullable
         Reconciliation reconciliation;
+
+        /** Null when there are none to name. */
+        @Nullable
+        UnselectedCopies copies;
 
         int messages;
 
@@ -131,6 +143,7 @@ final class ReceiveReconciliation {
     void compare(List<Long> complete, Runnable then) {
         compared = new TreeSet<>(complete);
         whenCompared = then;
+        copiesNamed = Collections.emptySet();
         waiting.addAll(complete);
         next();
     }
@@ -184,17 +197,49 @@ final class ReceiveReconciliation {
         Run begun = new Run(query, selection);
         run = begun;
         long commit = published.commitId();
+        UnselectedCopies copies = copiesToName(query, selection);
+        Runnable scan = () -> {
+            begun.items = selection.items(published, key.hash(), any -> true);
+            begun.copies = copies != null && copies.exist(published) ? copies : null;
+        };
         key.walks(selection, commit);
-        host.env().offload().run(() -> begun.items = selection.items(published, key.hash(), any -> true), failure -> {
+        host.env().offload().run(scan, failure -> {
             key.walked(selection, commit, begun.items == null ? null : begun.items.fingerprint());
             walked(begun, published, failure, () -> open(begun));
         });
     }
 
+    /** In the daily comparison, and after a lost resume token, which starts the day anew. */
+    private @Nullable UnselectedCopies copiesToName(long query, Selection selection) {
+        SubscriptionQuery selects = selection.query();
+        if (selects == null
+                || !selection.isFiltered()
+                || copiesNamed.contains(selects.collection())
+                || !(compared.contains(query) || offersSurplus(query, selection))) {
+            return null;
+        }
+        String collection = selects.collection();
+        copiesNamed = new TreeSet<>(copiesNamed);
+        copiesNamed.add(collection);
+        copiesLeft = new TreeMap<>(copiesLeft);
+        Long from = copiesLeft.remove(collection);
+        return new UnselectedCopies(collection, queries.on(collection), from == null ? Long.MIN_VALUE : from);
+    }
+
+    /** Whether the last comparison had no room to name all {@link UnselectedCopies}. */
+    boolean hasCopiesLeft() {
+        return copiesLeft.keySet().stream()
+                .anyMatch(collection -> !queries.on(collection).isEmpty());
+    }
+
     private void open(Run begun) {
-        ItemSet.Builder items = begun.items;
-        say(begun, new Reconciling.Open(items == null ? Fingerprint.EMPTY : items.fingerprint()));
-        if (items == null || items.size() == 0) {
+        Fingerprint own = begun.items == null ? Fingerprint.EMPTY : begun.items.fingerprint();
+        if (begun.items != null && begun.copies != null) {
+            // Documents can be named only after the fingerprints have differed.
+            own = new Fingerprint(own.count() + 1, own.high(), own.low() + 1);
+        }
+        say(begun, new Reconciling.Open(own));
+        if (own.count() == 0) {
             end();
         }
     }
@@ -284,10 +329,29 @@ final class ReceiveReconciliation {
                     }
                 }),
                 () -> {
-                    name(now, vectors);
                     session.offer(offered);
-                    end();
+                    nameWithCopies(now, vectors);
                 });
+    }
+
+    private void nameWithCopies(Run now, TreeMap<Long, VersionVector> vectors) {
+        UnselectedCopies copies = now.copies;
+        if (copies == null) {
+            name(now, vectors);
+            end();
+            return;
+        }
+        long room = SyncThreshold.RECONCILIATION_WANTED.value() - vectors.size();
+        Published published = host.published();
+        UnselectedCopies.Page[] page = new UnselectedCopies.Page[1];
+        walk(now, published, () -> page[0] = copies.page(published, key.hash(), room), () -> {
+            vectors.putAll(page[0].vectors());
+            if (page[0].nextHash() != Long.MIN_VALUE) {
+                copiesLeft.put(copies.collection(), page[0].nextHash());
+            }
+            name(now, vectors);
+            end();
+        });
     }
 
     private void name(Run now, TreeMap<Long, VersionVector> vectors) {

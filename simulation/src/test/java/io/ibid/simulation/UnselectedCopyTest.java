@@ -1,0 +1,70 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A copy that has left the device's subscription goes when the document is deleted elsewhere. */
+class UnselectedCopyTest extends SessionScene {
+    private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `status` != 'COMPLETE'";
+    private static final long HOUR_MS = 3_600_000;
+
+    private void ordersLeaveTheSubscription(List<String> ids, boolean byTheDevice) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), OPEN_ORDERS);
+        lab.write(server, t -> ids.forEach(id -> Lab.insert(t, "orders", id, "status", "OPEN")));
+        lab.run(1_000);
+        lab.write(
+                byTheDevice ? device : server, t -> ids.forEach(id -> Lab.set(t, "orders", id, "status", "COMPLETE")));
+        lab.run(2_000);
+        assertThat(shown(ids)).isEqualTo(ids);
+    }
+
+    private List<String> shown(List<String> ids) {
+        return ids.stream()
+                .filter(id -> Lab.field(device, "orders", id, "status").equals("COMPLETE"))
+                .toList();
+    }
+
+    private void deviceReturnsAfter(long ms) {
+        device.die(false);
+        lab.run(ms);
+        lab.start(device, List.of(server), OPEN_ORDERS);
+        lab.run(30_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_daily_comparison_brings_a_deletion_that_happened_in_another_session(boolean byTheDevice) {
+        ordersLeaveTheSubscription(List.of("deleted", "kept"), byTheDevice);
+        deviceReturnsAfter(1_000);
+        lab.write(server, t -> Lab.delete(t, "orders", "deleted"));
+
+        deviceReturnsAfter(26 * HOUR_MS);
+
+        assertThat(shown(List.of("deleted", "kept"))).containsExactly("kept");
+    }
+
+    @Test
+    void a_session_that_starts_without_its_resume_token_brings_the_deletion() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 0).install()) {
+            ordersLeaveTheSubscription(List.of("deleted", "evicted"), true);
+            device.die(false);
+            lab.write(server, t -> Lab.delete(t, "orders", "deleted"));
+            lab.start(device, List.of(), OPEN_ORDERS);
+            lab.write(device, t -> Lab.evict(t, "orders", "evicted"));
+
+            deviceReturnsAfter(1_000);
+
+            assertThat(shown(List.of("deleted", "evicted"))).isEmpty();
+        }
+    }
+}
