@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RecordedSessionTest extends SessionScene {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
-    private static final List<String> KEPT = List.of("2026-11", "2026-12");
+    private static final List<String> KEPT = List.of("2026-11", "2026-12", "refusals");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -78,6 +78,7 @@ class RecordedSessionTest extends SessionScene {
         aQueryThatDocumentsHaveLeft();
         aDownloadThatBreaksOff();
         forgottenDeletions();
+        aRefusal();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
@@ -173,6 +174,16 @@ class RecordedSessionTest extends SessionScene {
         lab.run(100);
     }
 
+    /** A document from the future, which is then deleted. */
+    private void aRefusal() {
+        connect();
+        device.jumpClock(7_200_000);
+        lab.write(device, t -> Lab.insert(t, "cars", "far", "x", 1));
+        lab.run(100);
+        lab.write(device, t -> Lab.delete(t, "cars", "far"));
+        lab.run(100);
+    }
+
     /** The frames, each with a line for every message in it. */
     private String told(List<String> sent) {
         TreeMap<String, FrameReader> readers = new TreeMap<>();
@@ -238,6 +249,8 @@ class RecordedSessionTest extends SessionScene {
             }
             case Message.Forget forget -> "FORGET " + forget.number() + " " + forget.documents();
             case Message.Credit credit -> "CREDIT " + credit.total();
+            case Message.Refused refused -> refused.toString();
+            case Message.SetAside setAside -> setAside.toString();
             case Message.Mode mode -> "MODE " + (mode.isLazy() ? "lazy" : "eager");
             case Message.Reset reset -> "RESET " + reset.reason() + " " + reset.collections();
             case Message.Recon recon -> {

@@ -78,7 +78,7 @@ class RefusalTest extends SessionScene {
         lab.write(device, t -> Lab.set(t, "cars", "far", "x", 3));
         lab.run(2_000);
         assertThat(Lab.field(server, "cars", "far", "x")).isEqualTo("3");
-        assertThat(Lab.knows(server, "cars", "farther")).isFalse();
+        assertThat(Lab.knows(server, "cars", "farther")).isTrue();
     }
 
     @Test

@@ -50,6 +50,22 @@ public record Delta(
         return slots.size() == 0 && !complete && reap.isEmpty() && epochs.isEmpty() && hint == null && floor.equals(vv);
     }
 
+    /** Whether it has no more actors and dots than a decoder accepts. */
+    public boolean isWithinBounds() {
+        return vv.size() <= ACTORS_MAX
+                && (slots.cells() <= DOTS_MAX || Arrivals.distinctDots(slots).length <= DOTS_MAX);
+    }
+
+    /** Whether it says that the document is deleted. */
+    public boolean isTombstone() {
+        for (int i = 0; i < slots.size(); i++) {
+            if (slots.slot(i).isLive()) {
+                return false;
+            }
+        }
+        return complete;
+    }
+
     /**
      * What every decoder must check before a delta is used: that it is one which some document can have. A delta that passes
      * cannot make {@link Document#merge} fail.

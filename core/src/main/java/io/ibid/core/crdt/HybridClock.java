@@ -91,6 +91,11 @@ public final class HybridClock {
         return milliseconds(vv.maxHlc()) <= saturatedSum(wallMs, hardBoundMs);
     }
 
+    /** The wall time from which a foreign document's times are acceptable. */
+    public long acceptableFromMs(VersionVector vv) {
+        return milliseconds(vv.maxHlc()) - hardBoundMs;
+    }
+
     /** Adopts the times of a foreign document, or of a HELLO, that are within the soft bound. */
     public void observe(VersionVector vv, long wallMs) {
         for (int i = 0; i < vv.size(); i++) {

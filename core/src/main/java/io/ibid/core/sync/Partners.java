@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
@@ -11,20 +12,29 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.KnownTokens;
+import io.ibid.core.sync.direction.SetAsideLedger;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.partner.SetAside;
+import io.ibid.core.sync.partner.SetAsideList;
 import io.ibid.core.sync.partner.StoredTokens;
 import io.ibid.core.sync.receive.ReceiveSide;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.supply.SupplySide;
 import io.ibid.core.sync.supply.Waiting;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -36,11 +46,13 @@ final class Partners {
     private static final Logger log = Logs.of(Partners.class);
 
     private static final long ROWS_AFTER_MS = 50;
+    private static final long SET_ASIDE_SAVE_AFTER_MS = 500;
 
     private final Env env;
     private final Supplier<Published> published;
     private final Supplier<StatusRows.Input> input;
     private final Writer writer;
+    private final Degradations degradations;
     private final SortedMap<PeerKey, Known> byKey = new TreeMap<>();
     private volatile StatusRows rows = StatusRows.NONE;
     private volatile boolean tellsMilliseconds;
@@ -49,17 +61,23 @@ final class Partners {
 
     private boolean rowsScheduled;
     private boolean saveScheduled;
+    private boolean isSetAsideSaveScheduled;
 
     /** One partner, now or earlier. */
     static final class Known {
         final PeerKey key;
         StoreId storeId;
         boolean isServer;
+        /** It passes the documents that are set aside. */
         long acknowledged;
-        /** What it has acknowledged to this process, and has all of. */
+
+        /** What it has acknowledged to this process, and has all of but for the documents that are listed as set aside. */
         long anchored;
 
-        OversizedDocuments oversized = OversizedDocuments.NONE;
+        SetAside setAside = SetAside.NONE;
+
+        /** The number of our last REFUSED to it. */
+        long lastReport;
 
         long lastReceivedMs;
         /** When it was last heard of in a session; what is known of it is kept for a while from then on. */
@@ -79,27 +97,41 @@ final class Partners {
             this.storeId = storeId;
             this.isServer = isServer;
         }
+
+        /** The commit up to which it has all our changes that it wants and may have. */
+        long synced() {
+            return Math.min(acknowledged, setAside.outgoing().leastMark());
+        }
+
+        /** Its last error; without one, why it lacks a document of ours. */
+        String shownError() {
+            return lastError.isEmpty() ? complaint(setAside.outgoing()) : lastError;
+        }
     }
 
     /** @param published the newest durable state; each call's result is closed here; asked by any thread */
     Partners(
             Env env,
             Supplier<Published> published,
-            List<Acknowledgement> saved,
+            Published opened,
+            Degradations degradations,
             Supplier<StatusRows.Input> input,
             Writer writer) {
         this.env = env;
         this.published = published;
         this.input = input;
         this.writer = writer;
-        for (Acknowledgement row : saved) {
+        this.degradations = degradations;
+        for (Acknowledgement row : opened.acknowledgements()) {
             if (row.isFormerServer()) {
                 hadServer = true;
                 continue;
             }
             Known known = new Known(PeerKey.of(row.peerKey()), row.storeId(), row.isServer());
             known.acknowledged = row.commit();
-            known.oversized = new OversizedDocuments(row.oversized());
+            known.lastReport = Acknowledgement.lastRefusalReport(opened.image(), row.peerKey());
+            known.setAside = restore(row, opened);
+            degradations.put(known.key, known.setAside);
             known.lastReceivedMs = row.lastReceivedMs();
             known.isUnsaved = row.lastMetMs() == 0;
             known.lastMetMs = known.isUnsaved ? env.clock().wallMs() : row.lastMetMs();
@@ -107,13 +139,42 @@ final class Partners {
         }
     }
 
+    /** The row may be older than the documents: some of those that it lists may have been evicted since. */
+    private static SetAside restore(Acknowledgement row, Published opened) {
+        SetAside saved;
+        try {
+            saved = SetAside.decode(row.setAside(), row.commit());
+        } catch (MalformedException e) {
+            log.warn(
+                    "the documents set aside for {} cannot be read, so the next session compares all documents: {}",
+                    PeerKey.of(row.peerKey()),
+                    e.getMessage());
+            return SetAside.NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
+        }
+        return saved.withOutgoing(
+                saved.outgoing().without(gone(saved.outgoing().documents().keySet(), opened)));
+    }
+
+    private static List<DocumentKey> gone(Collection<DocumentKey> keys, Published now) {
+        return keys.stream().filter(key -> now.record(key) == null).toList();
+    }
+
+    private Known newcomer(Partner partner) {
+        Known known = new Known(partner.peerKey(), partner.storeId(), false);
+        try (Published now = published.get()) {
+            // A crash may have lost its row, but not this number.
+            known.lastReport = Acknowledgement.lastRefusalReport(now.image(), known.key.bytes());
+        }
+        return known;
+    }
+
     void met(Partner partner) {
-        Known known = byKey.computeIfAbsent(partner.peerKey(), key -> new Known(key, partner.storeId(), false));
+        Known known = byKey.computeIfAbsent(partner.peerKey(), key -> newcomer(partner));
         if (!known.storeId.equals(partner.storeId())) {
             // Another store: what the one before had says nothing about it.
             known.storeId = partner.storeId();
             known.acknowledged = 0;
-            known.oversized = OversizedDocuments.NONE;
+            update(known, SetAside.NONE);
         }
         boolean isNewServer = partner.isServer() && !known.isServer;
         known.isServer = partner.isServer();
@@ -127,31 +188,105 @@ final class Partners {
     /** @param isAll whether it really has all that it may have now, not only what an earlier filter let through */
     void acknowledged(Partner partner, long commit, boolean isAll) {
         Known known = of(partner);
-        if (!known.oversized.isEmpty()) {
-            try (Published now = published.get()) {
-                known.oversized = known.oversized.after(commit, now);
-            }
-        }
-        if (known.oversized.isEmpty()) {
-            known.acknowledged = Math.max(known.acknowledged, commit);
-            known.anchored = isAll ? commit : 0;
-        } else {
-            known.anchored = 0;
-            known.lastError =
-                    OversizedDocuments.complaint(known.oversized.commits().firstKey());
-        }
+        known.acknowledged = Math.max(known.acknowledged, commit);
+        known.anchored = isAll ? commit : 0;
         touched(known);
     }
 
-    void tooLarge(Partner partner, DocumentKey key, long commit) {
+    // ---- documents that do not sync
+
+    /** @param onMisdated gets the documents that the remote peer refuses for their timestamps */
+    SetAsideLedger ledger(Partner partner, Consumer<List<Message.Refusal>> onMisdated) {
         Known known = of(partner);
-        known.oversized = known.oversized.with(key, commit);
-        known.lastError = OversizedDocuments.complaint(key);
-        log.error("{}; {} waits for it until its largest fields are overwritten", known.lastError, known.key);
-        touched(known);
-        // Written at once: the next session begins behind it.
-        save();
+        return new SetAsideLedger() {
+            @Override
+            public SetAside current() {
+                return known.setAside;
+            }
+
+            @Override
+            public void update(SetAside next) {
+                Partners.this.update(known, next);
+            }
+
+            @Override
+            public void save() {
+                Partners.this.save();
+            }
+
+            @Override
+            public long acknowledged() {
+                return known.acknowledged;
+            }
+
+            @Override
+            public long lastReport() {
+                return known.lastReport;
+            }
+
+            @Override
+            public void setLastReport(long report) {
+                known.lastReport = report;
+            }
+
+            @Override
+            public void refusedAsMisdated(List<Message.Refusal> refusals) {
+                onMisdated.accept(refusals);
+            }
+        };
     }
+
+    private void update(Known known, SetAside next) {
+        if (next.equals(known.setAside)) {
+            return;
+        }
+        if (known.setAside.outgoing().documents().isEmpty()
+                && !next.outgoing().documents().isEmpty()) {
+            log.warn(
+                    "{}: {}. system:sync_degradations lists all such documents", known.key, complaint(next.outgoing()));
+        }
+        known.setAside = next;
+        known.isUnsaved = true;
+        degradations.put(known.key, next);
+        if (!isSetAsideSaveScheduled) {
+            isSetAsideSaveScheduled = true;
+            env.timers().after(SET_ASIDE_SAVE_AFTER_MS, () -> {
+                isSetAsideSaveScheduled = false;
+                save();
+            });
+        }
+        changed();
+    }
+
+    /** Names the first document of the list; empty when there is none. */
+    private static String complaint(SetAsideList outgoing) {
+        Map.Entry<DocumentKey, SetAsideList.Entry> first = outgoing.documents().firstEntry();
+        return first == null
+                ? ""
+                : "document " + first.getKey().id() + " in " + first.getKey().collection() + " cannot be sent: "
+                        + first.getValue().reason().explanation();
+    }
+
+    /** A commit was published. It may have evicted listed documents, or brought what was refused. */
+    void onCommit(Commit commit) {
+        if (commit.evicts() || commit.origin() != null) {
+            degradations.byPeer().keySet().forEach(key -> {
+                Known known = Objects.requireNonNull(byKey.get(key));
+                update(known, known.setAside.after(commit, known.storeId));
+            });
+        }
+        changed();
+    }
+
+    /** Tombstones were purged, which makes no commit. */
+    void purged(List<DocumentKey> keys) {
+        degradations.byPeer().keySet().forEach(key -> {
+            Known known = Objects.requireNonNull(byKey.get(key));
+            update(known, known.setAside.withOutgoing(known.setAside.outgoing().without(keys)));
+        });
+    }
+
+    // ---- what may be forgotten
 
     /** What {@link #serverHas} says, but the greatest number where no server was ever met: then nothing waits for one. */
     long anchor() {
@@ -163,7 +298,8 @@ final class Partners {
     long serverHas() {
         return byKey.values().stream()
                 .filter(known -> known.isServer)
-                .mapToLong(known -> known.anchored)
+                .mapToLong(known ->
+                        Math.min(known.anchored, known.setAside.outgoing().unlistedMark()))
                 .max()
                 .orElse(0);
     }
@@ -226,6 +362,8 @@ final class Partners {
             if (known.lastMetMs <= endMs) {
                 byKey.remove(known.key);
                 puts.add(Acknowledgement.removal(known.key.bytes()));
+                puts.add(Acknowledgement.refusalReport(known.key.bytes(), 0));
+                degradations.put(known.key, SetAside.NONE);
                 if (known.isServer) {
                     hadServer = true;
                     puts.add(Acknowledgement.formerServer().put());
@@ -266,7 +404,7 @@ final class Partners {
                                 known.acknowledged,
                                 known.lastReceivedMs,
                                 known.lastMetMs,
-                                known.oversized.commits())
+                                known.setAside.encode())
                         .put());
             }
         }

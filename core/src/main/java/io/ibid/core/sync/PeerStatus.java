@@ -92,10 +92,10 @@ record PeerStatus(
                 known.storeId,
                 known.isServer,
                 status,
-                known.acknowledged,
+                known.synced(),
                 sentBytes,
                 receivedBytes,
-                known.lastError,
+                known.shownError(),
                 places,
                 counted);
     }

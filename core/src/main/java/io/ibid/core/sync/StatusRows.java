@@ -99,6 +99,6 @@ record StatusRows(
     private static PartnerStatus status(Partners.Known known, @Nullable Session session, String status) {
         ReceiveSide receive = session == null ? null : session.receive();
         long receivedMs = Math.max(known.lastReceivedMs, receive == null ? 0 : receive.lastContentWallMs());
-        return new PartnerStatus(known.key.toString(), known.isServer, status, known.acknowledged, receivedMs);
+        return new PartnerStatus(known.key.toString(), known.isServer, status, known.synced(), receivedMs);
     }
 }

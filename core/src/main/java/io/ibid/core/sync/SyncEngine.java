@@ -15,10 +15,10 @@ import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
 import io.ibid.core.sync.direction.Scratch;
+import io.ibid.core.sync.direction.SetAsideLedger;
 import io.ibid.core.sync.direction.Supplies;
 import io.ibid.core.sync.direction.SyncConfig;
 import io.ibid.core.sync.partner.Access;
@@ -57,6 +57,7 @@ public final class SyncEngine {
     private final Subscriptions subscriptions;
     private final StatedSubscriptions stated;
     private final Partners partners;
+    private final Degradations degradations;
     private final Downloads downloads;
     private final Penalties penalties = new Penalties();
     private final Farewells farewells = new Farewells();
@@ -90,13 +91,14 @@ public final class SyncEngine {
         this.writer = writer;
         this.access = new ScopedAccess(access, config.isServer());
         this.ablation = ablation;
+        this.degradations = new Degradations(config.peerKey());
         this.scratch = new Scratch(env.scratch(), env.offload(), config);
         this.tombstones = new TombstoneLife(config.isServer(), config.tombstoneTtlHours());
         this.diallings = new Diallings(env, this::connected, host::changed);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
             this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
-            this.partners = new Partners(env, published, now.acknowledgements(), this::rowsInput, writer);
+            this.partners = new Partners(env, published, now, degradations, this::rowsInput, writer);
         }
         this.renewals = new Renewals(env.clock(), writer, () -> {
             List.copyOf(sessions).forEach(session -> session.fail(FaultCode.BUSY, "this store goes on under a new id"));
@@ -167,8 +169,8 @@ public final class SyncEngine {
     public void onCommit(Commit commit) {
         downloads.onCommit(commit);
         supplies.fresh().add(commit);
+        partners.onCommit(commit);
         List.copyOf(sessions).forEach(session -> session.onCommit(commit));
-        partners.changed();
     }
 
     /** To whom this database sends which collections from now on. */
@@ -187,6 +189,11 @@ public final class SyncEngine {
     /** Up to which commit of ours a server has told this process to have everything that goes to servers; 0 for none. */
     public long serverHas() {
         return partners.serverHas();
+    }
+
+    /** Any thread. The documents that do not sync. */
+    public Degradations degradations() {
+        return degradations;
     }
 
     /** What this database wants of its partners. */
@@ -230,6 +237,7 @@ public final class SyncEngine {
     public List<SystemCollection> systemCollections() {
         List<SystemCollection> collections = new ArrayList<>(partners.systemCollections());
         collections.add(stated);
+        collections.add(degradations);
         return collections;
     }
 
@@ -324,8 +332,8 @@ public final class SyncEngine {
         }
 
         @Override
-        public void tooLarge(Partner partner, DocumentKey key, long commit) {
-            partners.tooLarge(partner, key, commit);
+        public SetAsideLedger setAside(Partner partner) {
+            return partners.ledger(partner, refusals -> {});
         }
 
         @Override

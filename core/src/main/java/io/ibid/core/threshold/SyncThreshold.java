@@ -48,6 +48,8 @@ public enum SyncThreshold implements Threshold {
     FRAME_BYTES(Range.limit(1 << 20)),
     /** The largest change of one document; it may span many frames. */
     ENTRY_BYTES(Range.limit(16 << 20)),
+    /** The size of the list of documents that do not sync with one remote peer in one direction; it must fit one message. */
+    SET_ASIDE_BYTES(Range.limit(256 << 10)),
     /** Items of one list in a message. */
     LIST_ITEMS(Range.tunable(10_000, 16, 24)),
     /** Bytes that a sender puts into one list; the rest follows in the next message. */

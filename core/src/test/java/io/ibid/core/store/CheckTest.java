@@ -33,7 +33,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,7 +74,7 @@ class CheckTest {
                 .head()
                 .beside(List.of(
                         SidePut.token(SUPPLIER, new byte[] {1}),
-                        new Acknowledgement(new byte[33], SUPPLIER, true, 5, 6, 7, new TreeMap<>()).put())));
+                        new Acknowledgement(new byte[33], SUPPLIER, true, 5, 6, 7, new byte[0]).put())));
         store.createIndex("by_a", true, "a");
         store.work(5, 100);
         head = store.store.head().commitId();

@@ -34,7 +34,6 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Opening, commits, what is published when. */
@@ -267,7 +266,7 @@ class StoreTest {
     void acknowledgements_are_read_back() {
         try (TestStore store = new TestStore(1)) {
             byte[] peer = TestStore.identity(5).devicePublicKey();
-            Acknowledgement row = new Acknowledgement(peer, new StoreId(1, 2), true, 0, 77, 78, new TreeMap<>());
+            Acknowledgement row = new Acknowledgement(peer, new StoreId(1, 2), true, 0, 77, 78, new byte[0]);
             store.write(store.store.head().beside(List.of(row.put())));
             store.upsert("{\"_id\":\"x\"}");
             try (Published published = store.store.published()) {

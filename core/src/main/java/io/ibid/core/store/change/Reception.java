@@ -33,6 +33,11 @@ public interface Reception {
         return true;
     }
 
+    /** Whether the supplier may learn which version of the document is here. Only asked where it may not change the document. */
+    default boolean mayReveal(DocumentKey key) {
+        return true;
+    }
+
     /** Which documents of the collection the subscriptions select. */
     Interest interest(String collection);
 

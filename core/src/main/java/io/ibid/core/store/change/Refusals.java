@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ public final class Refusals {
     public enum Reason {
         CLOCK("its time is too far ahead of the clock here"),
         PERMISSION("the partner may not write it"),
+        BOUNDS("the merged document would have too many writers or separate writes"),
         /** Nothing is wrong with that: who cancels a subscription still gets what is under way. */
         SUBSCRIPTION("no subscription selects it");
 
@@ -31,12 +33,75 @@ public final class Refusals {
         }
     }
 
+    /** The retry time of a document that no clock will make acceptable. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The most that a listed document takes in a message or on disk, besides its name. */
+    private static final int BYTES_PER_DOCUMENT = 20;
+
+    private static final int BYTES_PER_CHAR = 3;
+
+    /**
+     * A document of which this store lacks something because it has refused a change.
+     *
+     * @param heldHlc where the reason is the clock: the greatest time in the version here
+     * @param retryAtMs the wall time from which the sender's version may be acceptable
+     */
+    public record Refused(Reason reason, long heldHlc, long retryAtMs) {}
+
+    private final TreeMap<DocumentKey, Refused> documents = new TreeMap<>();
+    private long documentBytes;
+    private boolean isTruncated;
     private final TreeMap<Reason, Long> counts = new TreeMap<>();
     private final TreeMap<Reason, DocumentKey> examples = new TreeMap<>();
     private final TreeMap<String, Long> gaps = new TreeMap<>();
 
-    /** One more, which was wanted: something that depends on it may be here without it. */
+    /** What a document counts against {@link SyncThreshold#SET_ASIDE_BYTES}. */
+    public static long listedBytes(DocumentKey key) {
+        return BYTES_PER_DOCUMENT
+                + (long) BYTES_PER_CHAR * key.collection().length()
+                + key.id().bytes().length;
+    }
+
+    /** A change was refused that this store lacks. The sender is told. */
     public void add(Reason reason, DocumentKey key) {
+        add(key, new Refused(reason, 0, NEVER));
+    }
+
+    public void add(DocumentKey key, Refused refused) {
+        count(refused.reason(), key);
+        if (documents.containsKey(key)) {
+            documents.put(key, refused);
+        } else if (SyncThreshold.SET_ASIDE_BYTES.isExceededBy(documentBytes + listedBytes(key))) {
+            isTruncated = true;
+        } else {
+            documents.put(key, refused);
+            documentBytes += listedBytes(key);
+        }
+    }
+
+    /** A change of the document has passed. If another one was refused in the same unit, only a retry tells which of them is newer. */
+    public void passed(DocumentKey key) {
+        documents.computeIfPresent(key, (same, refused) -> new Refused(refused.reason(), refused.heldHlc(), 0));
+    }
+
+    /** Whether the sender must be told of something. */
+    public boolean needsReport() {
+        return isTruncated || !documents.isEmpty();
+    }
+
+    /** The refused documents of one unit, as many as a report takes. */
+    public SortedMap<DocumentKey, Refused> documents() {
+        return Collections.unmodifiableSortedMap(documents);
+    }
+
+    /** Whether there are more than {@link #documents} names. */
+    public boolean isTruncated() {
+        return isTruncated;
+    }
+
+    /** Counts a refused change without telling the sender. */
+    public void count(Reason reason, DocumentKey key) {
         add(reason, 1);
         examples.putIfAbsent(reason, key);
         addGaps(key.collection(), 1);
@@ -49,7 +114,7 @@ public final class Refusals {
         }
     }
 
-    /** All of these too. */
+    /** Adds the counts and examples of others. */
     public void add(Refusals others) {
         others.counts.forEach(this::add);
         others.examples.forEach(examples::putIfAbsent);

@@ -33,6 +33,7 @@ final class PartnerCheck {
         switch (in.u8()) {
             case Keys.ACKNOWLEDGED -> acknowledged(key, in, value);
             case Keys.ECHO -> echo(key, value);
+            case Keys.REFUSAL_REPORT -> Acknowledgement.readRefusalReport(value);
             default -> check.add("acknowledgements", key, "its kind is unknown");
         }
     }

@@ -236,6 +236,10 @@ public final class Head {
         return clock.isAcceptable(vv, wallMs());
     }
 
+    long acceptableFromMs(VersionVector vv) {
+        return clock.acceptableFromMs(vv);
+    }
+
     LatestChanges latest() {
         return latest;
     }

@@ -3,12 +3,14 @@ package io.ibid.core.store.decision;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.Image;
@@ -96,11 +98,10 @@ final class UnitDecision {
                 key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
         int position = 0;
         for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-            Refusals.Reason refusal = refusal(staged);
-            if (refusal != null) {
-                refusals.add(refusal, staged.key());
+            if (refuses(staged)) {
                 continue;
             }
+            refusals.passed(staged.key());
             int earlier = seen.put(staged.key(), position);
             if (earlier < 0) {
                 decide(position, staged);
@@ -110,12 +111,39 @@ final class UnitDecision {
         }
     }
 
-    /** Why the delta is refused whatever it says; null when it is not. */
-    private Refusals.@Nullable Reason refusal(IncomingUnit.Staged staged) {
-        if (!unit.reception().admits(staged.key())) {
-            return Refusals.Reason.PERMISSION;
+    /** Refuses the delta if its sender may not write the document or its time is too far ahead. */
+    private boolean refuses(IncomingUnit.Staged staged) {
+        DocumentKey key = staged.key();
+        VersionVector vv = staged.delta().vv();
+        if (!unit.reception().admits(key)) {
+            VersionVector here = unit.reception().mayReveal(key) ? head.vv(key) : VersionVector.EMPTY;
+            refuse(staged, here, new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER));
+            return true;
         }
-        return head.isAcceptable(staged.delta().vv()) ? null : Refusals.Reason.CLOCK;
+        if (head.isAcceptable(vv)) {
+            return false;
+        }
+        VersionVector here = head.vv(key);
+        if (HybridClock.milliseconds(vv.maxHlc()) <= HybridClock.milliseconds(here.maxHlc()) + 1) {
+            // The version here is as far ahead, so refusing would only keep it from being overwritten or deleted.
+            return false;
+        }
+        refuse(staged, here, new Refusals.Refused(Refusals.Reason.CLOCK, here.maxHlc(), head.acceptableFromMs(vv)));
+        return true;
+    }
+
+    /** The sender is told only when the refusal leaves this store without something that it wants. */
+    private void refuse(IncomingUnit.Staged staged, VersionVector here, Refusals.Refused refused) {
+        DocumentKey key = staged.key();
+        boolean isNeedless = here.isEmpty()
+                ? staged.delta().isTombstone() || unit.reception().interest(key.collection()) == Reception.Interest.NONE
+                : staged.delta().vv().isAtMost(here);
+        if (isNeedless) {
+            refusals.count(refused.reason(), key);
+            refusals.passed(key);
+        } else {
+            refusals.add(key, refused);
+        }
     }
 
     private void decide(int position, IncomingUnit.Staged staged) {

@@ -1,13 +1,10 @@
 package io.ibid.core.store.image;
 
-import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.DocumentId;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * What is known of a partner between its sessions. Per node and written lazily: losing the newest one costs nothing but a stale row
@@ -19,7 +16,7 @@ import java.util.TreeMap;
  * @param commit our greatest commit that it acknowledged as durable
  * @param lastReceivedMs when the last unit with content from it was applied, milliseconds since 1970, 0 for never
  * @param lastMetMs when it was last heard of in a session, milliseconds since 1970, 0 when that is not known
- * @param oversized documents that were too large to be sent to it, each with its commit at that time
+ * @param setAside the documents that do not sync with it, as sync encodes them; owned by this record
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Acknowledgement(
@@ -29,12 +26,12 @@ public record Acknowledgement(
         long commit,
         long lastReceivedMs,
         long lastMetMs,
-        SortedMap<DocumentKey, Long> oversized) {
+        byte[] setAside) {
     private static final StoreId NO_STORE = new StoreId(0, 0);
 
     /** What stays of servers whose rows are gone: that there was one. */
     public static Acknowledgement formerServer() {
-        return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0, new TreeMap<>());
+        return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0, new byte[0]);
     }
 
     /** Whether this is {@link #formerServer}, and no partner. */
@@ -47,6 +44,28 @@ public record Acknowledgement(
         return new SidePut(Keys.acknowledgement(peerKey), null);
     }
 
+    /** Stores the number of our last report of refusals to this remote peer; 0 removes it. */
+    public static SidePut refusalReport(byte[] peerKey, long report) {
+        return new SidePut(
+                Keys.refusalReport(peerKey),
+                report == 0 ? null : new ByteWriter(10).varint(report).toByteArray());
+    }
+
+    /** Reads what {@link #refusalReport} has stored; 0 for nothing. */
+    public static long lastRefusalReport(Image image, byte[] peerKey) {
+        byte[] key = Keys.refusalReport(peerKey);
+        byte[] value = image.snapshot().get(key);
+        return value == null ? 0 : Corruption.read(key, () -> readRefusalReport(value));
+    }
+
+    public static long readRefusalReport(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        in.varint(); // the commit of the side put
+        long report = in.varint();
+        in.expectEnd();
+        return report;
+    }
+
     /** Writes this row with a change. */
     public SidePut put() {
         ByteWriter out = new ByteWriter(32);
@@ -55,8 +74,7 @@ public record Acknowledgement(
                 .varint(commit)
                 .varint(lastReceivedMs)
                 .varint(lastMetMs);
-        oversized.forEach(
-                (key, at) -> out.text(key.collection()).blob(key.id().bytes()).varint(at));
+        out.bytes(setAside);
         return new SidePut(Keys.acknowledgement(peerKey), out.toByteArray());
     }
 
@@ -69,10 +87,7 @@ public record Acknowledgement(
         long lastReceivedMs = in.varint();
         // Rows of the first versions end here.
         long lastMetMs = in.remaining() == 0 ? 0 : in.varint();
-        SortedMap<DocumentKey, Long> oversized = new TreeMap<>();
-        while (in.remaining() > 0) {
-            oversized.put(new DocumentKey(in.text(), DocumentId.ofBytes(in.blob())), in.varint());
-        }
-        return new Acknowledgement(peerKey, storeId, isServer, commit, lastReceivedMs, lastMetMs, oversized);
+        return new Acknowledgement(
+                peerKey, storeId, isServer, commit, lastReceivedMs, lastMetMs, in.bytes(in.remaining()));
     }
 }

@@ -41,6 +41,7 @@ public final class Keys {
 
     public static final int ACKNOWLEDGED = 0;
     public static final int ECHO = 1;
+    public static final int REFUSAL_REPORT = 2;
     private static final int CHAIN_ENTRY = 0;
     private static final int CHAIN_BLOCK = 1;
 
@@ -114,6 +115,14 @@ public final class Keys {
         return new ByteWriter(48)
                 .u8(ACKNOWLEDGEMENTS)
                 .u8(ACKNOWLEDGED)
+                .bytes(peerKey)
+                .toByteArray();
+    }
+
+    public static byte[] refusalReport(byte[] peerKey) {
+        return new ByteWriter(48)
+                .u8(ACKNOWLEDGEMENTS)
+                .u8(REFUSAL_REPORT)
                 .bytes(peerKey)
                 .toByteArray();
     }

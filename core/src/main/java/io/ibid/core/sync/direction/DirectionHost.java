@@ -5,7 +5,6 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.RoutingFields;
 import io.ibid.core.sync.partner.ScopedAccess;
@@ -48,8 +47,8 @@ public interface DirectionHost {
      */
     void acknowledged(Partner partner, long commit, boolean delivered);
 
-    /** The document, as this commit left it, was not sent to the partner: nobody could read its entry. */
-    void tooLarge(Partner partner, DocumentKey key, long commit);
+    /** What does not sync with the remote peer. */
+    SetAsideLedger setAside(Partner partner);
 
     /** Something went wrong with the partner that does not end the session; its row says so. */
     void blamed(Partner partner, String what);

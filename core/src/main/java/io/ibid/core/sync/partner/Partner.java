@@ -2,22 +2,35 @@ package io.ibid.core.sync.partner;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.wire.Message;
 
 /**
  * The other end of a session, as its HELLO says. Immutable.
  *
  * @param tombstoneTtlHours how long it keeps what is left of deleted documents; 0: for ever
- * @param takesLanes whether what it wants anew can come beside what is live
- * @param canBeLazy whether it can be asked to say only what it has
+ * @param capabilities the bits of its HELLO
  */
-public record Partner(
-        PeerKey peerKey,
-        StoreId storeId,
-        boolean isServer,
-        long tombstoneTtlHours,
-        boolean takesLanes,
-        boolean canBeLazy) {
+public record Partner(PeerKey peerKey, StoreId storeId, boolean isServer, long tombstoneTtlHours, long capabilities) {
     private static final long HOUR_MS = 3_600_000;
+
+    /** Whether what it wants anew can come beside what is live. */
+    public boolean takesLanes() {
+        return has(Message.Hello.LANES);
+    }
+
+    /** Whether it can be asked to send digests instead of changes. */
+    public boolean canBeLazy() {
+        return has(Message.Hello.LAZY);
+    }
+
+    /** Whether it reports the changes that it refuses, and understands such reports. */
+    public boolean reportsRefusals() {
+        return has(Message.Hello.REFUSALS);
+    }
+
+    private boolean has(long capability) {
+        return (capabilities & capability) != 0;
+    }
 
     /** The hour since 1970 of the oldest tombstones that it keeps; 0 when it keeps all. */
     public long keepsTombstonesFrom(long wallMs) {

@@ -42,6 +42,11 @@ final class DailyComparison {
         nextMs = host.env().clock().monotonicMs() + Math.max(WAIT_MS_MIN, dueMs - nowMs);
     }
 
+    /** Makes the next comparison due now. */
+    void hasten() {
+        nextMs = host.env().clock().monotonicMs();
+    }
+
     boolean isDue() {
         return SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(host.env().clock().monotonicMs() >= nextMs)
                 && reconciliation.isIdle();

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
  */
 final class OwnReception implements Reception {
     private final Predicate<DocumentKey> mayWrite;
+    private final Predicate<DocumentKey> mayRead;
     private final boolean takesEverything;
     private final boolean hasEverything;
     private final TreeSet<String> settled = new TreeSet<>();
@@ -30,10 +31,12 @@ final class OwnReception implements Reception {
      */
     OwnReception(
             Predicate<DocumentKey> mayWrite,
+            Predicate<DocumentKey> mayRead,
             boolean takesEverything,
             List<SubscriptionQuery> wanted,
             SortedSet<QueryKey> complete) {
         this.mayWrite = mayWrite;
+        this.mayRead = mayRead;
         this.takesEverything = takesEverything;
         this.hasEverything = complete.contains(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : wanted) {
@@ -48,6 +51,11 @@ final class OwnReception implements Reception {
     @Override
     public boolean admits(DocumentKey key) {
         return mayWrite.test(key);
+    }
+
+    @Override
+    public boolean mayReveal(DocumentKey key) {
+        return mayRead.test(key);
     }
 
     @Override

@@ -40,6 +40,7 @@ public final class ReceiveSide {
     private final OwnQueries queries;
     private final Forgetting forgetting = new Forgetting();
     private final TokenKeeping tokens;
+    private final IncomingSetAside setAside;
 
     private boolean resuming;
     private boolean resumed;
@@ -60,10 +61,11 @@ public final class ReceiveSide {
         this.partner = partner;
         this.queries = new OwnQueries(host.config().isServer());
         this.tokens = new TokenKeeping(host, partner);
+        this.setAside = new IncomingSetAside(host, session, partner);
         this.room = host.scratch().room().ofLink();
         this.lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::lane);
-        this.application =
-                new UnitApplication(host, session, partner, lanes, queries, forgetting, tokens, this::applied);
+        this.application = new UnitApplication(
+                host, session, partner, lanes, queries, forgetting, tokens, setAside, this::applied);
         this.granting = new Granting(host, session, partner, lanes, application);
         this.offered = new OfferedDownloads(host.downloads().broken(), queries);
         Stocktaking stocktaking = new Stocktaking(host, session, partner.storeId());
@@ -139,6 +141,7 @@ public final class ReceiveSide {
                 from == null ? Collections.emptySortedSet() : from.complete(),
                 from == null ? null : from.partial(),
                 some -> evicted.isEmpty() && (some.containsAll(wanted) || !tokens.isBehindOthers(wanted)));
+        setAside.resume();
         List<Message.Unfinished> unfinished = offered.named(host.ablation().has(Ablation.Switch.NEEDLOST));
         if (from == null || from.commit() == 0) {
             session.send(
@@ -251,6 +254,10 @@ public final class ReceiveSide {
         application.on(cut);
     }
 
+    public void on(Message.SetAside notice) {
+        setAside.on(notice);
+    }
+
     public void on(Message.Recon step) {
         reconciliation.on(step);
     }
@@ -264,8 +271,26 @@ public final class ReceiveSide {
 
     /** Every few seconds: begins what is due. */
     public void look() {
+        if (lanes.isOpen()) {
+            retryRefused();
+        }
         if (comparison.isDue() && lanes.isOpen() && !application.isBusy()) {
             comparison.compare(complete());
+        }
+    }
+
+    /** Asks again for refused documents that may be acceptable now. FORGET makes a sender of any version send them whole. */
+    private void retryRefused() {
+        List<DocumentKey> due = setAside.takeDue();
+        if (due.isEmpty()) {
+            return;
+        }
+        try (Published published = host.published()) {
+            forgetting.add(due, published.commitId() + 1);
+        }
+        forget();
+        if (setAside.takeUnlisted()) {
+            comparison.hasten();
         }
     }
 

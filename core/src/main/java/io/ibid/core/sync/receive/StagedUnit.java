@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,12 @@ final class StagedUnit implements IncomingUnit {
     private final List<Segment> segments;
     private final SortedMap<DocumentKey, Long> forgotten;
     private final long forgetSeen;
-    private final List<SidePut> sidePuts;
+    private final Supplier<List<SidePut>> sidePuts;
 
     /**
      * @param forgotten the FORGET that told the supplier of each document's eviction
      * @param forgetSeen the last FORGET that the supplier knew of
+     * @param sidePuts asked once the unit has been walked
      */
     StagedUnit(
             Storage scratch,
@@ -44,14 +46,14 @@ final class StagedUnit implements IncomingUnit {
             List<Segment> segments,
             SortedMap<DocumentKey, Long> forgotten,
             long forgetSeen,
-            List<SidePut> sidePuts) {
+            Supplier<List<SidePut>> sidePuts) {
         this.scratch = scratch;
         this.partner = partner;
         this.reception = reception;
         this.segments = List.copyOf(segments);
         this.forgotten = Collections.unmodifiableSortedMap(new TreeMap<>(forgotten));
         this.forgetSeen = forgetSeen;
-        this.sidePuts = List.copyOf(sidePuts);
+        this.sidePuts = sidePuts;
     }
 
     @Override
@@ -71,7 +73,7 @@ final class StagedUnit implements IncomingUnit {
 
     @Override
     public List<SidePut> sidePuts() {
-        return sidePuts;
+        return sidePuts.get();
     }
 
     @Override

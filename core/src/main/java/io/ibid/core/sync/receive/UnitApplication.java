@@ -21,6 +21,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -39,6 +40,7 @@ final class UnitApplication {
     private final OwnQueries queries;
     private final Forgetting forgetting;
     private final TokenKeeping tokens;
+    private final IncomingSetAside setAside;
     private final Runnable onAnswer;
     private final Eagerness eagerness;
 
@@ -60,6 +62,7 @@ final class UnitApplication {
             OwnQueries queries,
             Forgetting forgetting,
             TokenKeeping tokens,
+            IncomingSetAside setAside,
             Runnable onAnswer) {
         this.host = host;
         this.session = session;
@@ -68,6 +71,7 @@ final class UnitApplication {
         this.queries = queries;
         this.forgetting = forgetting;
         this.tokens = tokens;
+        this.setAside = setAside;
         this.onAnswer = onAnswer;
         this.eagerness = new Eagerness(host, session, partner, this::settled);
     }
@@ -85,7 +89,7 @@ final class UnitApplication {
         cut = newCut;
         List<Segment> backfill = lanes.close(newCut, tokens.tags());
         if (host.ablation().has(Ablation.Switch.SPLITLANE)) {
-            StagedUnit alone = unit(backfill, newCut.forgetSeen(), List.of());
+            StagedUnit alone = unit(backfill, newCut.forgetSeen(), List::of);
             host.writer().submit(head -> head.unit(alone), ignored -> {});
         }
         settled();
@@ -129,12 +133,13 @@ final class UnitApplication {
             applied(closing, false);
             return;
         }
-        StagedUnit unit = unit(segments, closing.forgetSeen(), List.of(tokens.put(next)));
-        ablated(closing, unit);
         Discoveries found = new Discoveries();
+        long report = setAside.nextReport();
+        StagedUnit unit = unit(segments, closing.forgetSeen(), sidePuts(next, found.refusals, report));
+        ablated(closing, unit);
         submit(head -> tokens.isValidFor(head) ? unit.decide(head, found) : Change.NOTHING, decided -> {
             causalGaps += decided instanceof Decided.Committed ? found.late : 0;
-            count(decided, found.refusals);
+            refused(decided, found.refusals, report);
             if (closed) {
                 lanes.discardUnit(host.scratch());
                 if (decided instanceof Decided.Committed) {
@@ -149,6 +154,15 @@ final class UnitApplication {
         });
     }
 
+    /** The token, and with it the number of the report if the decision refuses something. */
+    private Supplier<List<SidePut>> sidePuts(@Nullable ResumeToken token, Refusals found, long report) {
+        if (token == null) {
+            return List::of;
+        }
+        SidePut put = tokens.put(token);
+        return () -> found.needsReport() ? List.of(put, setAside.put(report)) : List.of(put);
+    }
+
     private void submit(Decision decision, Consumer<Decided> then) {
         applying = true;
         host.downloads().applies(partner.storeId());
@@ -159,8 +173,8 @@ final class UnitApplication {
         });
     }
 
-    /** Counts what was not taken, and for the first of its kind in this session says so where people look. */
-    private void count(Decided decided, Refusals found) {
+    /** Counts and reports what was refused, and logs the first refusal of each kind in this session. */
+    private void refused(Decided decided, Refusals found, long report) {
         if (!found.isEmpty() && (decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo)) {
             Refusals all = refusals();
             found.examples().forEach((reason, key) -> {
@@ -173,6 +187,7 @@ final class UnitApplication {
             });
             all.add(found);
             refusals = all;
+            setAside.refused(found, report);
         }
     }
 
@@ -184,13 +199,14 @@ final class UnitApplication {
         }
     }
 
-    private StagedUnit unit(List<Segment> segments, long forgetSeen, List<SidePut> sidePuts) {
+    private StagedUnit unit(List<Segment> segments, long forgetSeen, Supplier<List<SidePut>> sidePuts) {
         Access access = host.ablation().has(Ablation.Switch.NOWRITE) ? Access.ALL : host.access();
         return new StagedUnit(
                 host.scratch().storage(),
                 partner,
                 new OwnReception(
                         key -> access.mayWrite(partner, key),
+                        key -> access.mayRead(partner, key),
                         host.config().isServer(),
                         host.wantedOf(partner),
                         host.downloads().inOrder()),
@@ -277,10 +293,11 @@ final class UnitApplication {
      * @param done whether all of it fitted; else it waits for the CUT
      */
     void show(List<Segment> segments, @Nullable ResumeToken place, Consumer<Boolean> done) {
-        StagedUnit unit = unit(segments, 0, place == null ? List.of() : List.of(tokens.put(place)));
         Refusals found = new Refusals();
+        long report = setAside.nextReport();
+        StagedUnit unit = unit(segments, 0, sidePuts(place, found, report));
         submit(head -> head.unit(unit, found), decided -> {
-            count(decided, found);
+            refused(decided, found, report);
             boolean isShown = decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo;
             if (isShown || closed) {
                 segments.forEach(segment -> segment.discard(host.scratch()));

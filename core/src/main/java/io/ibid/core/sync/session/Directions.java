@@ -27,6 +27,8 @@ record Directions(SupplySide supply, ReceiveSide receive) {
             case Message.Forget m -> supply.on(m);
             case Message.Credit m -> supply.on(m);
             case Message.Mode m -> supply.on(m);
+            case Message.Refused m -> supply.on(m);
+            case Message.SetAside m -> receive.on(m);
             case Message.ResumeOk m -> receive.on(m);
             case Message.Reset m -> receive.on(m);
             case Message.Chunk m -> receive.on(m);

@@ -55,7 +55,10 @@ final class Greeting {
                     published.commitId(),
                     hlc,
                     nonce,
-                    Message.Hello.LANES | Message.Hello.LAZY | (config.compresses() ? Message.Hello.LZ4 : 0),
+                    Message.Hello.LANES
+                            | Message.Hello.LAZY
+                            | Message.Hello.REFUSALS
+                            | (config.compresses() ? Message.Hello.LZ4 : 0),
                     SyncThreshold.FRAME_BYTES.intValue(),
                     host.tombstones().ownHours(),
                     link.credential());
@@ -82,8 +85,7 @@ final class Greeting {
                 hello.storeId(),
                 hello.isServer(),
                 hello.tombstoneTtlHours(),
-                (hello.capabilities() & Message.Hello.LANES) != 0,
-                (hello.capabilities() & Message.Hello.LAZY) != 0);
+                hello.capabilities());
     }
 
     SessionKey key(Message.Hello hello, boolean isDialler) {

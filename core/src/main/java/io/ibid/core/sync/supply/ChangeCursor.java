@@ -83,6 +83,10 @@ final class ChangeCursor {
         besides().owed.put(key, true);
     }
 
+    void retry(DocumentKey key) {
+        besides().retried.put(key, true);
+    }
+
     void arrived(DocumentKey key) {
         besides().arrived.add(key);
     }
@@ -173,6 +177,11 @@ final class ChangeCursor {
                 send(snapshot, sink, need.getKey(), new Known.ByVector(need.getValue()), true, true);
                 continue;
             }
+            Map.Entry<DocumentKey, Boolean> retried = waiting.retried.pollFirstEntry();
+            if (retried != null) {
+                probe(snapshot, sink, retried.getKey());
+                continue;
+            }
             Map.Entry<DocumentKey, Boolean> lost = waiting.forgotten.pollFirstEntry();
             if (lost != null) {
                 send(snapshot, sink, lost.getKey(), Known.NOTHING, false, true);
@@ -184,6 +193,16 @@ final class ChangeCursor {
             send(snapshot, sink, key, known, true, false);
         }
         return true;
+    }
+
+    /** Sends a delta without content, which the remote peer refuses, accepts as known, or answers with NEED. A tombstone goes whole. */
+    private static void probe(Published snapshot, Sink sink, DocumentKey key) {
+        Record record = snapshot.record(key);
+        if (record == null) {
+            sink.missing(key);
+        } else {
+            sink.append(key, record, record.isTombstone() ? Known.NOTHING : new Known.ByVector(record.vv()), true);
+        }
     }
 
     private void send(Published snapshot, Sink sink, DocumentKey key, Known known, boolean isOwed, boolean isAwaited) {

@@ -15,6 +15,9 @@ final class OutOfTurn {
     final SequencedMap<DocumentKey, Boolean> forgotten = new LinkedHashMap<>();
     /** To be sent although no query selects them: they left one, or the partner's own version of them is behind. */
     final SequencedMap<DocumentKey, Boolean> owed = new LinkedHashMap<>();
+    /** Set aside earlier: the remote peer is asked whether it still lacks them and would accept them now. */
+    final SequencedMap<DocumentKey, Boolean> retried = new LinkedHashMap<>();
+
     /** Selected only now, so the partner hardly has them. */
     final TreeSet<DocumentKey> arrived = new TreeSet<>();
     /** What was sent, and at which commit: need not be sent again there. */
@@ -22,6 +25,6 @@ final class OutOfTurn {
 
     /** Documents that wait. */
     int size() {
-        return needed.size() + forgotten.size() + owed.size();
+        return needed.size() + forgotten.size() + owed.size() + retried.size();
     }
 }

@@ -4,8 +4,10 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.wire.SetAsideReason;
 import org.slf4j.Logger;
 
 /** Which documents a partner may have, and the count of those kept away. Loop only. */
@@ -15,15 +17,17 @@ final class OutwardGate {
     private final DirectionHost host;
     private final Partner partner;
     private final SupplyTally tally;
+    private final OutgoingSetAside setAside;
     private final boolean ignoresScopes;
     private final Runnable onNoted;
     private int notesUnwritten;
 
     /** @param onNoted what waited because of {@link #isNoting} may go on */
-    OutwardGate(DirectionHost host, Partner partner, SupplyTally tally, Runnable onNoted) {
+    OutwardGate(DirectionHost host, Partner partner, SupplyTally tally, OutgoingSetAside setAside, Runnable onNoted) {
         this.host = host;
         this.partner = partner;
         this.tally = tally;
+        this.setAside = setAside;
         this.onNoted = onNoted;
         this.ignoresScopes = host.ablation().has(Ablation.Switch.NOSCOPE);
     }
@@ -50,9 +54,9 @@ final class OutwardGate {
         return true;
     }
 
-    /** Nobody could read the document's entry: it waits until a write makes it smaller, and nothing else waits with it. */
-    void tooLarge(DocumentKey key, long commit) {
-        host.tooLarge(partner, key, commit);
+    /** The remote peer could not read the record's entry. The document is set aside, and nothing else waits for it. */
+    void unsendable(Record record, SetAsideReason reason) {
+        setAside.unsendable(record, reason);
         notesUnwritten++;
         host.writer().submit(head -> Change.NOTHING, afterTheNote -> {
             notesUnwritten--;

@@ -46,6 +46,7 @@ public final class SupplySide {
     private final FilterTags tags;
     private final Reopening reopening;
     private final EchoQueue echoes;
+    private final OutgoingSetAside setAside;
 
     public SupplySide(DirectionHost host, Conversation session, Partner partner, SessionKey key, FrameWriter out) {
         this.host = host;
@@ -53,13 +54,15 @@ public final class SupplySide {
         this.partner = partner;
         this.queries = new PartnerQueries(host.supplies().queries());
         this.echoes = new EchoQueue(host.writer(), partner.storeId());
+        this.setAside = new OutgoingSetAside(host, session, partner);
         Ablation ablation = host.ablation();
-        OutwardGate gate = new OutwardGate(host, partner, tally, this::wake);
+        OutwardGate gate = new OutwardGate(host, partner, tally, setAside, this::wake);
         this.lanes = new SupplyLanes(
                 partner.storeId(),
                 host.supplies().fresh(),
                 () -> new Suspects(gate, key, ablation.has(Ablation.Switch.NOHELD)),
-                credit -> new SupplyStream(credit, session, out, gate, echoes, tally, this::newTags, ablation));
+                credit ->
+                        new SupplyStream(credit, session, out, gate, echoes, setAside, tally, this::newTags, ablation));
         this.pump = new SupplyPump(host, session, partner.storeId(), queries, lanes, unit, progress, this::newTags);
         this.reconciliation = new SupplyReconciliation(host, session, partner, key, queries, this::settled);
         this.tags = new FilterTags(host.access(), partner);
@@ -91,6 +94,9 @@ public final class SupplySide {
         try (Published published = host.published()) {
             progress.begun(published.commitId());
             Message.Reset reset = Resumption.refusal(resume, announced, tags, published, host.ablation());
+            if (setAside.resume() && resume.commit() > 0) {
+                reset = new Message.Reset(reset == null ? Message.Reset.Reason.ECHO : reset.reason(), List.of());
+            }
             if (reset != null) {
                 session.send(reset);
             }
@@ -116,6 +122,7 @@ public final class SupplySide {
                 open(published);
             }
         }
+        setAside.retries(lanes::concern).forEach(lanes.live().cursor()::retry);
         tellAcknowledged();
         pump.begin();
     }
@@ -242,11 +249,21 @@ public final class SupplySide {
         unit.on(ack);
         tally.acknowledged();
         progress.acknowledged(ack.commit());
+        setAside.acknowledged(lanes.backfills().isEmpty());
         if (echoes.acknowledged()) {
             loadOwed();
         }
         tellAcknowledged();
         pump.wake();
+    }
+
+    public void on(Message.Refused refused) {
+        if (resumed) {
+            setAside.on(refused, unit.lastCut()).forEach(lanes.live().cursor()::retry);
+            pump.wake();
+        } else {
+            setAside.stated(refused.report());
+        }
     }
 
     public void on(Message.Need need) {
@@ -337,6 +354,7 @@ public final class SupplySide {
         if (!resumed) {
             return;
         }
+        setAside.announce();
         boolean isFromPartner = partner.storeId().equals(commit.origin());
         if (isFromPartner) {
             commit.echoes().forEach(this::owe);

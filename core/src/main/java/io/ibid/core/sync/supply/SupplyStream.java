@@ -7,9 +7,11 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.Conversation;
+import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.SetAsideReason;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -20,14 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Loop only.
  */
 final class SupplyStream implements ChangeCursor.Sink {
-    /** The entry of a smaller record is never too large. */
-    private static final int SURELY_SENT_BYTES = 256 << 10;
-
     private final int number;
     private final Conversation session;
     private final FrameWriter out;
     private final OutwardGate gate;
     private final EchoQueue echoes;
+    private final OutgoingSetAside setAside;
     private final SupplyTally tally;
     private final SupplyCredit credit;
     private final Supplier<SortedMap<String, Long>> newTags;
@@ -49,6 +49,7 @@ final class SupplyStream implements ChangeCursor.Sink {
             FrameWriter out,
             OutwardGate gate,
             EchoQueue echoes,
+            OutgoingSetAside setAside,
             SupplyTally tally,
             Supplier<SortedMap<String, Long>> newTags,
             Ablation ablation) {
@@ -58,6 +59,7 @@ final class SupplyStream implements ChangeCursor.Sink {
         this.out = out;
         this.gate = gate;
         this.echoes = echoes;
+        this.setAside = setAside;
         this.tally = tally;
         this.credit = credit;
         this.newTags = newTags;
@@ -104,25 +106,30 @@ final class SupplyStream implements ChangeCursor.Sink {
     public void append(DocumentKey key, Record record, Known known, boolean isAwaited) {
         // On another lane it would not be there with the next ACK.
         boolean isEcho = number == 0 && echoes.dealtWith(key);
-        if (gate.admits(key) || (isEcho && ablation.has(Ablation.Switch.ECHOLEAK))) {
-            boolean isDigest = isLazy && !isAwaited;
-            Delta delta = isDigest ? null : record.document().extract(known);
-            if (delta != null && record.sizeBytes() > SURELY_SENT_BYTES && !LaneWriter.fits(key, delta)) {
-                gate.tooLarge(key, record.commit());
-                return;
-            }
-            LaneWriter stream = out.lane(number);
-            int length = delta == null ? stream.appendDigest(key, record.vv()) : stream.append(key, delta);
-            if (milestones != null) {
-                milestones.appended(length);
-            }
-            documents++;
-            tally.sentDocument();
+        if (!gate.admits(key) && !(isEcho && ablation.has(Ablation.Switch.ECHOLEAK))) {
+            setAside.passedOver(key);
+            return;
         }
+        boolean isDigest = isLazy && !isAwaited;
+        Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(known);
+        SetAsideReason violation = EntryBounds.violation(key, delta, isDigest ? 0 : record.sizeBytes());
+        if (violation != null) {
+            gate.unsendable(record, violation);
+            return;
+        }
+        LaneWriter stream = out.lane(number);
+        int length = isDigest ? stream.appendDigest(key, delta.vv()) : stream.append(key, delta);
+        if (milestones != null) {
+            milestones.appended(length);
+        }
+        documents++;
+        tally.sentDocument();
+        setAside.sent(key, number);
     }
 
     @Override
     public void missing(DocumentKey key) {
+        setAside.passedOver(key);
         if (number == 0) {
             echoes.dealtWith(key);
         }
@@ -175,6 +182,7 @@ final class SupplyStream implements ChangeCursor.Sink {
     /** What was sent so far is closed by a CUT. */
     void cut() {
         tally.closed(documents, bytes);
+        setAside.cut(number);
         documents = 0;
         bytes = 0;
         if (number == 0) {

@@ -71,11 +71,11 @@ public final class FrameReader {
     public @Nullable Message next() {
         while (in.remaining() > 0) {
             int number = in.u8();
-            if (number >= MessageType.SKIPPABLE_FROM) {
+            MessageType type = MessageType.of(number);
+            if (type == null) {
                 skip(number);
                 continue;
             }
-            MessageType type = MessageType.of(number);
             try {
                 return read(type);
             } catch (ProtocolException e) {
@@ -126,6 +126,8 @@ public final class FrameReader {
             case FORGET -> new Message.Forget(positive(), documents());
             case CREDIT -> new Message.Credit(in.varint(Limits.LANES - 1), positive());
             case MODE -> new Message.Mode(flag());
+            case REFUSED -> SetAsideCodec.readRefused(new ByteReader(in.blob()));
+            case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()));
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->
                 new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), positive());

@@ -144,6 +144,8 @@ public final class FrameWriter {
             }
             case Message.Credit m -> out.u8(m.lane()).varint(m.total());
             case Message.Mode m -> out.u8(m.isLazy() ? 1 : 0);
+            case Message.Refused m -> out.blob(SetAsideCodec.write(m));
+            case Message.SetAside m -> out.blob(SetAsideCodec.write(m));
             case Message.Ping m -> out.u8(m.isAnswer() ? 1 : 0).fixed64(m.echo());
             case Message.Fault m ->
                 out.u8(m.code().number()).blob(shortened(m.text())).varint(m.retryAfterMs());

@@ -19,18 +19,12 @@ public final class LaneWriter {
         this.entries = new EntryWriter(words);
     }
 
-    /** Whether the change is small enough for the protocol, whatever the dictionaries hold. */
-    public static boolean fits(DocumentKey key, Delta delta) {
-        ByteWriter alone = new ByteWriter();
-        new EntryWriter(new VocabularyWriter(0)).write(alone, key, delta);
-        return !SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size());
-    }
-
     /**
      * Appends one document's change to the stream.
      *
      * @return the bytes it takes
-     * @throws ProtocolException {@link FaultCode#LIMIT} when it is too large for the protocol; the session cannot go on then
+     * @throws ProtocolException {@link FaultCode#BUSY} when {@link EntryBounds} was not heeded; the session cannot go on then, but the
+     *     remote peer is not to blame
      */
     public int append(DocumentKey key, Delta delta) {
         entry.clear();
@@ -52,7 +46,7 @@ public final class LaneWriter {
     private int appendEntry(DocumentKey key) {
         if (SyncThreshold.ENTRY_BYTES.isExceededBy(entry.size())) {
             throw new ProtocolException(
-                    FaultCode.LIMIT,
+                    FaultCode.BUSY,
                     "the change of document " + key.id() + " in " + key.collection() + " takes " + entry.size()
                             + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
         }

@@ -32,7 +32,7 @@ public sealed interface Message {
      * @param head the sender's newest durable commit
      * @param hlc the sender's hybrid clock
      * @param nonce 16 random bytes of this link
-     * @param capabilities {@link #LZ4}, {@link #LANES}, {@link #LAZY}
+     * @param capabilities {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}
      * @param frameBytesMax the greatest frame that the sender takes
      * @param tombstoneTtlHours 0: for ever
      * @param credential empty when none is needed
@@ -59,6 +59,9 @@ public sealed interface Message {
         public static final long LANES = 2;
         /** {@link Mode} is served. */
         public static final long LAZY = 4;
+
+        /** {@link Refused} and {@link SetAside} are sent and understood. */
+        public static final long REFUSALS = 8;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -285,6 +288,33 @@ public sealed interface Message {
     /** Receiver: it has evicted these documents. Numbers count from 1; the list of RESUME is number 0. */
     record Forget(long number, List<DocumentKey> documents) implements Message {
         public Forget {
+            documents = List.copyOf(documents);
+        }
+    }
+
+    /**
+     * Receiver: it has left out the changes of these documents. Comes before the ACK of their unit. Before RESUME it names no document,
+     * and states the number of the last report of an earlier session.
+     *
+     * @param report counts the receiver's reports to this peer, from 1
+     * @param isTruncated whether it has refused more than it names
+     */
+    record Refused(long report, boolean isTruncated, List<Refusal> documents) implements Message {
+        public Refused {
+            documents = List.copyOf(documents);
+        }
+    }
+
+    /**
+     * One refused document.
+     *
+     * @param heldHlc where the reason is the clock: the greatest time in the receiver's own version; otherwise, and without one, 0
+     */
+    record Refusal(DocumentKey key, SetAsideReason reason, long heldHlc) {}
+
+    /** Sender: these documents do not sync for this reason, or, without a reason, they are no longer set aside. */
+    record SetAside(@Nullable SetAsideReason reason, List<DocumentKey> documents) implements Message {
+        public SetAside {
             documents = List.copyOf(documents);
         }
     }

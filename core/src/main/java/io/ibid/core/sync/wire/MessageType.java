@@ -1,5 +1,7 @@
 package io.ibid.core.sync.wire;
 
+import org.jspecify.annotations.Nullable;
+
 /** The first byte of every message. */
 enum MessageType {
     HELLO(1),
@@ -17,7 +19,9 @@ enum MessageType {
     CREDIT(13),
     MODE(14),
     PING(15),
-    ERROR(16);
+    ERROR(16),
+    REFUSED(129),
+    SET_ASIDE(130);
 
     /** From here on a message that is not understood is skipped: its length follows as a varint. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -37,7 +41,13 @@ enum MessageType {
     static final int CUT_REVISION = 0x10;
     static final int CUT_FORGET = 0x20;
 
-    private static final MessageType[] TYPES = values();
+    private static final @Nullable MessageType[] BY_NUMBER = new MessageType[256];
+
+    static {
+        for (MessageType type : values()) {
+            BY_NUMBER[type.number] = type;
+        }
+    }
 
     private final int number;
 
@@ -49,11 +59,13 @@ enum MessageType {
         return number;
     }
 
-    static MessageType of(int number) {
-        if (number < 1 || number > TYPES.length) {
+    /** The type with this first byte; null for an unknown one that is to be skipped. */
+    static @Nullable MessageType of(int number) {
+        MessageType type = BY_NUMBER[number];
+        if (type == null && number < SKIPPABLE_FROM) {
             throw new ProtocolException("a message of the unknown type " + number);
         }
-        return TYPES[number - 1];
+        return type;
     }
 
     static MessageType of(Message message) {
@@ -74,6 +86,8 @@ enum MessageType {
             case Message.Mode m -> MODE;
             case Message.Ping m -> PING;
             case Message.Fault m -> ERROR;
+            case Message.Refused m -> REFUSED;
+            case Message.SetAside m -> SET_ASIDE;
         };
     }
 }

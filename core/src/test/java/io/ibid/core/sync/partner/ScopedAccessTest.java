@@ -13,7 +13,7 @@ class ScopedAccessTest {
     private final ScopedAccess access = new ScopedAccess(Access.ALL, true);
 
     private static Partner partner(boolean isServer) {
-        return new Partner(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), isServer, 0, true, true);
+        return new Partner(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), isServer, 0, 0);
     }
 
     private static DocumentKey told(String peer) {

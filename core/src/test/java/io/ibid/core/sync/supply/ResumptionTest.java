@@ -29,7 +29,7 @@ class ResumptionTest {
 
     /** What a partner is told that comes with this token. */
     private @Nullable Reason refusal(StoreId storeId, long commit, int chain) {
-        Partner partner = new Partner(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, true, true);
+        Partner partner = new Partner(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.refusal(

@@ -1,0 +1,121 @@
+package io.ibid.core.sync;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.partner.SetAside;
+import io.ibid.core.sync.partner.SetAsideList;
+import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code system:sync_degradations}: the documents that do not sync, by remote peer. Changed on the loop, read by any thread. */
+public final class Degradations implements SystemCollection {
+    private static final String UNLISTED = "tooManyToList";
+    private static final String UNLISTED_DETAIL =
+            "more documents may not sync than are listed; they are retried as the listed ones are resolved, and at each reconnect";
+
+    private final PeerKey self;
+    private volatile SortedMap<PeerKey, SetAside> byPeer = Collections.emptySortedMap();
+    private volatile List<Supplier<List<Value.Struct>>> otherSources = List.of();
+
+    Degradations(PeerKey self) {
+        this.self = self;
+    }
+
+    /** Adds rows that concern no single remote peer. Any thread may call the source. */
+    public void add(Supplier<List<Value.Struct>> source) {
+        otherSources = Stream.concat(otherSources.stream(), Stream.of(source)).toList();
+    }
+
+    /** The row of a document that this store sends to nobody. */
+    public Value.Struct row(DocumentKey key, String reason, String detail) {
+        return row(key, reason, detail, true, null);
+    }
+
+    /** Only remote peers with which something does not sync. */
+    SortedMap<PeerKey, SetAside> byPeer() {
+        return byPeer;
+    }
+
+    void put(PeerKey peer, SetAside setAside) {
+        boolean isEmpty = setAside.outgoing().isEmpty() && setAside.incoming().isEmpty();
+        if (!isEmpty || byPeer.containsKey(peer)) {
+            SortedMap<PeerKey, SetAside> next = new TreeMap<>(byPeer);
+            next.compute(peer, (key, before) -> isEmpty ? null : setAside);
+            byPeer = Collections.unmodifiableSortedMap(next);
+        }
+    }
+
+    /** Why the remote peer has not got the document, although its acknowledgement may have passed it; null when it is not set aside. */
+    public @Nullable SetAsideReason reason(PeerKey peer, DocumentKey key) {
+        SetAsideList.Entry entry =
+                byPeer.getOrDefault(peer, SetAside.NONE).outgoing().documents().get(key);
+        return entry == null ? null : entry.reason();
+    }
+
+    /** Whether the document is set aside for some remote peer. */
+    public boolean isSetAside(DocumentKey key) {
+        return byPeer.values().stream().anyMatch(setAside -> setAside.outgoing().contains(key));
+    }
+
+    /** Whether some remote peer has refused the document only for its timestamp, and will accept it later. */
+    public boolean isAwaited(DocumentKey key) {
+        return byPeer.keySet().stream().anyMatch(peer -> reason(peer, key) == SetAsideReason.CLOCK);
+    }
+
+    @Override
+    public String name() {
+        return "sync_degradations";
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        List<Value.Struct> rows = new ArrayList<>();
+        byPeer.forEach((peer, setAside) -> {
+            addRows(rows, setAside.outgoing(), true, peer);
+            addRows(rows, setAside.incoming(), false, peer);
+        });
+        otherSources.forEach(source -> rows.addAll(source.get()));
+        return rows;
+    }
+
+    private void addRows(List<Value.Struct> rows, SetAsideList list, boolean isOutgoing, PeerKey peer) {
+        list.documents()
+                .forEach((key, entry) ->
+                        rows.add(row(key, entry.reason().label(), entry.reason().explanation(), isOutgoing, peer)));
+        if (list.hasUnlisted()) {
+            rows.add(row(null, UNLISTED, UNLISTED_DETAIL, isOutgoing, peer));
+        }
+    }
+
+    private Value.Struct row(
+            @Nullable DocumentKey key, String reason, String detail, boolean isOutgoing, @Nullable PeerKey peer) {
+        String direction = isOutgoing ? "outgoing" : "incoming";
+        Value remote = peer == null ? Value.NULL : Value.of(peer.toString());
+        Value own = Value.of(self.toString());
+        String id = direction + "/" + (peer == null ? reason : peer)
+                + (key == null
+                        ? ""
+                        : "/" + key.collection() + "/" + Json.write(key.id().value()));
+        return Value.Struct.builder()
+                .put("_id", Value.of(id))
+                .put("collection", key == null ? Value.NULL : Value.of(key.collection()))
+                .put("document_id", key == null ? Value.NULL : key.id().value())
+                .put("reason", Value.of(reason))
+                .put("detail", Value.of(detail))
+                .put("direction", Value.of(direction))
+                .put("peerKey", remote)
+                .put("senderPeerKey", isOutgoing ? own : remote)
+                .put("receiverPeerKey", isOutgoing ? remote : own)
+                .build();
+    }
+}

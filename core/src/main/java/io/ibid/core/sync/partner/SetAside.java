@@ -1,0 +1,101 @@
+package io.ibid.core.sync.partner;
+
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.wire.SetAsideCodec;
+import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's acknowledgement, so the two
+ * always agree. Immutable. See docs/wire.md, "Documents that are set aside".
+ *
+ * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
+ * @param incoming documents of the remote peer that we have refused or that it cannot send
+ * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
+ */
+public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardReport) {
+    public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0);
+
+    /** Tells this layout from that of the first release, which begins with the length of a collection's name. */
+    private static final int LAYOUT = 0;
+
+    public SetAside withOutgoing(SetAsideList list) {
+        return new SetAside(list, incoming, heardReport);
+    }
+
+    public SetAside withIncoming(SetAsideList list) {
+        return new SetAside(outgoing, list, heardReport);
+    }
+
+    public SetAside withHeardReport(long report) {
+        return new SetAside(outgoing, incoming, report);
+    }
+
+    /**
+     * The state after a commit. An evicted document is no longer ours to send. An incoming document is cleared when it has come from the
+     * remote peer, and is due for a retry when it has come from elsewhere.
+     */
+    public SetAside after(Commit commit, StoreId remoteStore) {
+        List<DocumentKey> evicted = new ArrayList<>();
+        List<DocumentKey> arrived = new ArrayList<>();
+        SortedMap<DocumentKey, SetAsideList.Entry> due = new TreeMap<>();
+        for (Touch touch : commit.touched()) {
+            SetAsideList.Entry listed = incoming.documents().get(touch.key());
+            if (touch.evicted()) {
+                if (outgoing.contains(touch.key())) {
+                    evicted.add(touch.key());
+                }
+            } else if (listed != null && remoteStore.equals(commit.origin())) {
+                arrived.add(touch.key());
+            } else if (listed != null && listed.reason().isMootOnceHeld()) {
+                due.put(touch.key(), new SetAsideList.Entry(listed.reason(), 0));
+            }
+        }
+        return new SetAside(outgoing.without(evicted), incoming.without(arrived).with(due), heardReport);
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter(16).u8(LAYOUT).varint(heardReport);
+        outgoing.write(out);
+        incoming.write(out);
+        return out.toByteArray();
+    }
+
+    /** Whether the bytes were written by a version that heard of no refusals. */
+    public static boolean predatesRefusals(byte[] bytes) {
+        return bytes.length == 0 || bytes[0] != LAYOUT;
+    }
+
+    /**
+     * Reads what {@link #encode} or the first release wrote.
+     *
+     * @param acknowledged the commit in the same row
+     * @throws MalformedException when neither did
+     */
+    public static SetAside decode(byte[] bytes, long acknowledged) {
+        ByteReader in = new ByteReader(bytes);
+        if (predatesRefusals(bytes)) {
+            SortedMap<DocumentKey, SetAsideList.Entry> oversized = new TreeMap<>();
+            while (in.remaining() > 0) {
+                DocumentKey key = SetAsideCodec.readKey(in);
+                long mark = Math.min(acknowledged, in.varint() - 1);
+                oversized.put(key, new SetAsideList.Entry(SetAsideReason.TOO_LARGE, mark));
+            }
+            return NONE.withOutgoing(SetAsideList.EMPTY.with(oversized));
+        }
+        in.u8();
+        long heardReport = in.varint();
+        SetAside decoded = new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport);
+        in.expectEnd();
+        return decoded;
+    }
+}

@@ -1,0 +1,69 @@
+package io.ibid.core.sync.wire;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the entries that a reader would reject, before anything of them is written to a lane. Stateless. */
+public final class EntryBounds {
+    /** The most that a character of a path takes in UTF-8. */
+    private static final int BYTES_PER_CHAR = 3;
+
+    /** The most that a cell or a vector entry takes besides values and paths: tags, lengths, two dots in full and two counts. */
+    private static final int BYTES_PER_CELL = 96;
+
+    /** How many times its stored size a value may take in CBOR. */
+    private static final int VALUE_GROWTH = 4;
+
+    private EntryBounds() {}
+
+    /**
+     * Why the delta cannot be sent; null when it can.
+     *
+     * @param recordBytes the size of the stored record that the delta comes from
+     */
+    public static @Nullable SetAsideReason violation(DocumentKey key, Delta delta, int recordBytes) {
+        if (!delta.isWithinBounds()) {
+            return SetAsideReason.BOUNDS;
+        }
+        return isTooLarge(key, delta, recordBytes) ? SetAsideReason.TOO_LARGE : null;
+    }
+
+    /** A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even to encode. */
+    private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes) {
+        Slots slots = delta.slots();
+        long pathChars = 0;
+        long items = 3L * delta.vv().size() + delta.epochs().size();
+        for (int i = 0; i < slots.size(); i++) {
+            pathChars += chars(slots.key(i).path());
+            items += slots.slot(i).size();
+        }
+        for (Path path : delta.epochs().keySet()) {
+            pathChars += chars(path);
+        }
+        long atMost = BYTES_PER_CHAR * pathChars + BYTES_PER_CELL * items + (long) VALUE_GROWTH * recordBytes;
+        if (!SyncThreshold.ENTRY_BYTES.isExceededBy(atMost)) {
+            return false;
+        }
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(pathChars)) {
+            return true;
+        }
+        ByteWriter alone = new ByteWriter();
+        new EntryWriter(new VocabularyWriter(0)).write(alone, key, delta);
+        // In a lane's fuller dictionaries each number may take one more byte.
+        return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items);
+    }
+
+    /** The characters of the keys, and one more for the length of each. */
+    private static long chars(Path path) {
+        long chars = 0;
+        for (int i = 0; i < path.depth(); i++) {
+            chars += path.key(i).length() + 1;
+        }
+        return chars;
+    }
+}
