@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.API_KEY_MIN_CHARS;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
@@ -14,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * one. Compared in constant time.
  */
 final class ApiKey {
-    /** What is shorter can be guessed. */
-    static final int LENGTH_MIN = 16;
 
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     /** In the middle of every generated key, so that programs that look for leaked secrets can tell it. */
@@ -31,9 +31,10 @@ final class ApiKey {
 
     /** @throws IbidException when the text is too short */
     static ApiKey of(String text) {
-        if (text.length() < LENGTH_MIN) {
+        if (!API_KEY_MIN_CHARS.isReachedBy(text.length())) {
             throw new IbidException(
-                    ErrorCode.VALIDATION, "an API key has " + LENGTH_MIN + " characters or more, not " + text.length());
+                    ErrorCode.VALIDATION,
+                    "an API key has " + API_KEY_MIN_CHARS.value() + " characters or more, not " + text.length());
         }
         return new ApiKey(sha256(text));
     }

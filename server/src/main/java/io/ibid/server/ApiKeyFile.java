@@ -2,10 +2,12 @@ package io.ibid.server;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -17,28 +19,40 @@ import org.jspecify.annotations.Nullable;
 final class ApiKeyFile {
     private static final String PREFIX = "sha256 ";
 
+    private final Path folder;
     private final Path path;
 
     ApiKeyFile(Path databaseDirectory) {
-        this.path = databaseDirectory.resolve("ditto_auth").resolve("http_api_key");
+        this.folder = databaseDirectory.resolve("ditto_auth");
+        this.path = folder.resolve("http_api_key");
     }
 
     /** @param text the new key, to be shown; null when the key was made at an earlier start */
     record Kept(ApiKey key, @Nullable String text) {}
 
-    /** @throws IbidException naming the file when it cannot be read or written */
+    /**
+     * The saved key, or a new one, which is not saved yet.
+     *
+     * @throws IbidException naming the file when it cannot be read
+     */
     Kept readOrGenerate(SecureRandom random) {
-        try {
-            if (Files.exists(path)) {
-                return new Kept(ApiKey.ofHash(parse(Files.readString(path))), null);
-            }
+        if (!Files.exists(path)) {
             String text = ApiKey.generate(random);
-            ApiKey key = ApiKey.of(text);
-            Files.createDirectories(path.getParent());
-            Path draft = path.resolveSibling(path.getFileName() + ".tmp");
-            Files.writeString(draft, PREFIX + HexFormat.of().formatHex(key.hash()) + "\n");
-            Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
-            return new Kept(key, text);
+            return new Kept(ApiKey.of(text), text);
+        }
+        try {
+            return new Kept(ApiKey.ofHash(parse(Files.readString(path))), null);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read the API key in " + path + ": " + e, e);
+        }
+    }
+
+    /** @throws IbidException naming the file when it cannot be written */
+    void save(ApiKey key) {
+        String line = PREFIX + HexFormat.of().formatHex(key.hash()) + "\n";
+        try {
+            DurableDirectory.create(folder);
+            DurableFile.write(path, line.getBytes(StandardCharsets.US_ASCII), true);
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot keep the API key in " + path + ": " + e, e);
         }

@@ -1,7 +1,11 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+
+import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
+import io.helidon.http.WritableHeaders;
 import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http.Filter;
 import io.helidon.webserver.http.FilterChain;
@@ -12,6 +16,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -44,6 +49,7 @@ final class Arrivals implements Http1ConnectionListener, Filter, AutoCloseable {
                 long now = System.nanoTime();
                 ends.forEach((thread, end) -> {
                     if (now - end >= 0 && ends.remove(thread, end)) {
+                        HTTP_READ_TIMEOUT_MS.expired();
                         thread.interrupt(); // closes the connection from which it reads
                     }
                 });
@@ -54,6 +60,7 @@ final class Arrivals implements Http1ConnectionListener, Filter, AutoCloseable {
     }
 
     private void begin() {
+        HTTP_READ_TIMEOUT_MS.observe(false);
         ends.put(Thread.currentThread(), System.nanoTime() + silence.toNanos());
     }
 
@@ -75,6 +82,20 @@ final class Arrivals implements Http1ConnectionListener, Filter, AutoCloseable {
     @Override
     public void headers(ConnectionContext connection, Headers headers) {
         end();
+        if (headers instanceof WritableHeaders<?> writable) {
+            normalize(writable);
+        }
+    }
+
+    /** The web server matches the protocol of an upgrade case-sensitively, and refuses even the encoding that means none. */
+    private static void normalize(WritableHeaders<?> headers) {
+        headers.first(HeaderNames.UPGRADE)
+                .ifPresent(protocol -> headers.set(HeaderNames.UPGRADE, protocol.toLowerCase(Locale.ROOT)));
+        if (headers.value(HeaderNames.CONTENT_ENCODING)
+                .filter("identity"::equalsIgnoreCase)
+                .isPresent()) {
+            headers.remove(HeaderNames.CONTENT_ENCODING);
+        }
     }
 
     @Override

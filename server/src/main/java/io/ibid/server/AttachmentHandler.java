@@ -17,12 +17,10 @@ import java.util.Optional;
 final class AttachmentHandler {
     private final ServedDatabase database;
     private final ApiKey apiKey;
-    private final Limits limits;
 
-    AttachmentHandler(ServedDatabase database, ApiKey apiKey, Limits limits) {
+    AttachmentHandler(ServedDatabase database, ApiKey apiKey) {
         this.database = database;
         this.apiKey = apiKey;
-        this.limits = limits;
     }
 
     /** @param isHead whether only its length is wanted */
@@ -44,7 +42,7 @@ final class AttachmentHandler {
         try {
             return parsed == null ? Optional.empty() : database.attachment(parsed);
         } catch (IbidException e) {
-            throw Failure.of(e, Deadline.in(limits.timeout())).refusal();
+            throw Failure.of(e, Deadline.ofRequest()).refusal();
         }
     }
 

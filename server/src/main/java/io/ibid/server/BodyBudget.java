@@ -1,5 +1,10 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
+
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -8,9 +13,8 @@ import java.util.concurrent.TimeUnit;
  * bodies count for nothing. Who finds no room waits for a moment and is told to come back then.
  */
 final class BodyBudget {
-    private static final int FREE_BYTES = 64 * 1024;
+
     private static final int UNIT_BYTES = 1024;
-    private static final long WAIT_MS = 5_000;
 
     private final Semaphore units;
     private final long waitMs;
@@ -21,11 +25,10 @@ final class BodyBudget {
         this.waitMs = waitMs;
     }
 
-    static BodyBudget ofHeap(Limits limits) {
-        return new BodyBudget(
-                Math.max(
-                        limits.bodyBytesMax() + UNIT_BYTES, Runtime.getRuntime().maxMemory() / 16),
-                WAIT_MS);
+    static BodyBudget ofHeap() {
+        long share =
+                Math.min(HTTP_BODY_BUDGET_BYTES.value(), Runtime.getRuntime().maxMemory() / 16);
+        return new BodyBudget(Math.max(HTTP_BODY_BYTES.value() + UNIT_BYTES, share), HTTP_BODY_BUDGET_WAIT_MS.value());
     }
 
     /** The share of one request; confined to its thread. */
@@ -44,9 +47,11 @@ final class BodyBudget {
          * @throws Refusal 503 when there is no room
          */
         void cover(int bytes) throws InterruptedException {
-            int wanted = bytes <= FREE_BYTES ? 0 : bytes / UNIT_BYTES;
+            int wanted = HTTP_UNBUDGETED_BODY_BYTES.isExceededBy(bytes) ? bytes / UNIT_BYTES : 0;
             if (wanted > taken) {
-                if (!units.tryAcquire(wanted - taken, waitMs, TimeUnit.MILLISECONDS)) {
+                HTTP_BODY_BUDGET_BYTES.observe(units.availablePermits() < wanted - taken);
+                if (HTTP_BODY_BUDGET_WAIT_MS.observe(
+                        !units.tryAcquire(wanted - taken, waitMs, TimeUnit.MILLISECONDS))) {
                     throw new Failure(
                                     503,
                                     "http/unavailable",

@@ -1,9 +1,12 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
+
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class CborFormat implements Format {
     private static final int ARRAY = 0x80;
     private static final int MAP = 0xA0;
+    /** The tag 55799, which only says that CBOR follows. */
+    private static final byte[] SELF_DESCRIBED = {(byte) 0xD9, (byte) 0xD9, (byte) 0xF7};
 
     @Override
     public String mediaType() {
@@ -23,7 +28,9 @@ final class CborFormat implements Format {
 
     @Override
     public Value parse(byte[] body) {
-        return Cbor.decodeAny(body);
+        boolean isTagged = Arrays.equals(
+                body, 0, Math.min(body.length, SELF_DESCRIBED.length), SELF_DESCRIBED, 0, SELF_DESCRIBED.length);
+        return Cbor.decodeAny(isTagged ? Arrays.copyOfRange(body, SELF_DESCRIBED.length, body.length) : body);
     }
 
     @Override
@@ -63,7 +70,7 @@ final class CborFormat implements Format {
         prefix(out, ARRAY, summary.mutatedIds().size());
         for (Value id : summary.mutatedIds()) {
             Cbor.write(out, id);
-            if (out.size() >= PIECE_BYTES) {
+            if (HTTP_IDS_PIECE_BYTES.isReachedBy(out.size())) {
                 pieces.accept(out.toByteArray());
                 out.clear();
             }

@@ -1,12 +1,16 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The moment at which a request has taken too long. */
 record Deadline(Duration limit, long atNanos) {
 
-    static Deadline in(Duration limit) {
+    /** For a request whose body has just been read. */
+    static Deadline ofRequest() {
+        Duration limit = Duration.ofMillis(HTTP_REQUEST_TIMEOUT_MS.startTimer());
         return new Deadline(limit, System.nanoTime() + limit.toNanos());
     }
 

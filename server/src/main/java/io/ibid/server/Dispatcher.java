@@ -138,6 +138,7 @@ final class Dispatcher implements Handler {
     private static void closeIfSaid(ServerRequest request, ServerResponse response) {
         if (response.headers().contains(HeaderValues.CONNECTION_CLOSE)
                 || request.headers().contains(HeaderValues.CONNECTION_CLOSE)) {
+            RequestBody.discardUnread(request);
             throw new CloseConnectionException("this was the last request of its connection");
         }
     }

@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
+
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
@@ -10,19 +12,19 @@ final class ExecuteHandler {
     static final HeaderName TRANSACTION_ID = HeaderNames.create("X-DITTO-TXN-ID");
 
     private final ServedDatabase database;
-    private final Limits limits;
+
     private final ApiKey apiKey;
     private final StatementPool pool;
     private final StatementRunner runner;
     private final BodyBudget bodies;
 
-    ExecuteHandler(ServedDatabase database, Limits limits, ApiKey apiKey, StatementPool pool, BodyBudget bodies) {
+    ExecuteHandler(ServedDatabase database, ApiKey apiKey, StatementPool pool, BodyBudget bodies) {
         this.database = database;
-        this.limits = limits;
+
         this.apiKey = apiKey;
         this.pool = pool;
         this.bodies = bodies;
-        this.runner = new StatementRunner(database, limits);
+        this.runner = new StatementRunner(database);
     }
 
     Answer execute(ServerRequest request, boolean strict, Format format, ClientWatch client)
@@ -31,8 +33,8 @@ final class ExecuteHandler {
         Format bodyFormat = bodyFormat(request);
         Long atLeast = transactionId(request);
         try (BodyBudget.Share memory = bodies.share()) {
-            byte[] body = RequestBody.read(request, limits.bodyBytesMax(), memory);
-            Deadline deadline = Deadline.in(limits.timeout());
+            byte[] body = RequestBody.read(request, memory);
+            Deadline deadline = Deadline.ofRequest();
             if (atLeast != null) {
                 awaitCommit(atLeast);
             }
@@ -70,12 +72,12 @@ final class ExecuteHandler {
     }
 
     private void awaitCommit(long commitId) throws InterruptedException {
-        if (!database.awaitCommit(commitId, limits.commitWait().toMillis())) {
+        if (HTTP_COMMIT_WAIT_MS.observe(!database.awaitCommit(commitId, HTTP_COMMIT_WAIT_MS.value()))) {
             throw new Failure(
                             404,
                             "http/transaction-not-available",
-                            "transaction " + commitId + " was not reached here within "
-                                    + limits.commitWait().toMillis() + " ms")
+                            "transaction " + commitId + " was not reached here within " + HTTP_COMMIT_WAIT_MS.value()
+                                    + " ms")
                     .refusal();
         }
     }

@@ -1,8 +1,11 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.statement.StatementTimeout;
+import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +27,9 @@ record Failure(int status, String code, String description, Map<String, String> 
     }
 
     Failure with(String header, String value) {
-        return new Failure(status, code, description, Map.of(header, value));
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return new Failure(status, code, description, Map.copyOf(all));
     }
 
     Refusal refusal() {
@@ -51,10 +56,16 @@ record Failure(int status, String code, String description, Map<String, String> 
     }
 
     static Failure timeout(Deadline deadline) {
+        HTTP_REQUEST_TIMEOUT_MS.expired();
         return new Failure(
                 408,
                 ErrorCode.QUERY_EXECUTION.text(),
                 "the request was not done within " + deadline.limit().toSeconds() + " s");
+    }
+
+    /** A limit of so many bytes, for a description. */
+    static String size(long bytes) {
+        return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " bytes";
     }
 
     private static int status(ErrorCode code) {

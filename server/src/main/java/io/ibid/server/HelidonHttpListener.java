@@ -14,19 +14,28 @@ public final class HelidonHttpListener implements HttpListener {
 
     @Override
     public HttpServer start(OpenDatabase database, HttpOptions options) {
+        ApiKeyFile keyFile = new ApiKeyFile(database.directory());
         String given = options.apiKey();
         ApiKeyFile.Kept key = given != null
                 ? new ApiKeyFile.Kept(ApiKey.of(given), null)
-                : new ApiKeyFile(database.directory()).readOrGenerate(new SecureRandom());
+                : keyFile.readOrGenerate(new SecureRandom());
         HttpEndpoint endpoint = HttpEndpoint.open(
                 new ServedOpenDatabase(database),
                 options.host(),
                 options.port(),
                 key.key(),
-                Limits.STANDARD,
                 options.takesPeers()
                         ? new SyncService(database, options.developmentToken(), InstantSource.system())
                         : null);
+        // Saved only once the port is open: a start that fails never shows its key.
+        try {
+            if (key.text() != null) {
+                keyFile.save(key.key());
+            }
+        } catch (RuntimeException e) {
+            endpoint.close();
+            throw e;
+        }
         return new Started(endpoint, key.text());
     }
 

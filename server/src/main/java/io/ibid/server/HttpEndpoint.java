@@ -1,5 +1,8 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
@@ -31,8 +34,8 @@ final class HttpEndpoint implements AutoCloseable {
     }
 
     /** Statements only. */
-    static HttpEndpoint open(ServedDatabase database, String host, int port, ApiKey key, Limits limits) {
-        return open(database, host, port, key, limits, null);
+    static HttpEndpoint open(ServedDatabase database, String host, int port, ApiKey key) {
+        return open(database, host, port, key, null);
     }
 
     /**
@@ -41,13 +44,13 @@ final class HttpEndpoint implements AutoCloseable {
      * @throws IbidException {@code transport/identity-required} for an address that others can reach,
      *     {@code transport/listen-failed} when the port cannot be had
      */
-    static HttpEndpoint open(
-            ServedDatabase database, String host, int port, ApiKey key, Limits limits, @Nullable SyncService sync) {
+    static HttpEndpoint open(ServedDatabase database, String host, int port, ApiKey key, @Nullable SyncService sync) {
         InetAddress address = address(host, port);
-        StatementPool pool = new StatementPool("http", limits);
-        BodyBudget bodies = BodyBudget.ofHeap(limits);
-        ExecuteHandler executeHandler = new ExecuteHandler(database, limits, key, pool, bodies);
-        Arrivals arrivals = new Arrivals(limits.silence());
+        StatementPool pool = new StatementPool("http");
+        BodyBudget bodies = BodyBudget.ofHeap();
+        ExecuteHandler executeHandler = new ExecuteHandler(database, key, pool, bodies);
+        Duration readTimeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
+        Arrivals arrivals = new Arrivals(readTimeout);
         HttpRouting.Builder routing = HttpRouting.builder().addFilter(arrivals);
         WsRouting.Builder sockets = WsRouting.builder();
         if (sync != null) {
@@ -61,22 +64,22 @@ final class HttpEndpoint implements AutoCloseable {
                 .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
                 // Half a request line counts as idle too; what comes after it is the business of Arrivals.
-                .idleConnectionTimeout(limits.silence())
-                .idleConnectionPeriod(Arrivals.period(limits.silence()))
+                .idleConnectionTimeout(readTimeout)
+                .idleConnectionPeriod(Arrivals.period(readTimeout))
                 // A guard for a single huge chunk only; what is above our own limit gets a better answer from
                 // RequestBody.
-                .maxPayloadSize(4L * limits.bodyBytesMax())
+                .maxPayloadSize(4L * HTTP_BODY_BYTES.value())
                 // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
                 .addProtocol(Http1Config.builder().addReceiveListener(arrivals).build())
                 .addProtocol(WsConfig.create())
-                .directHandlers(PlainErrors.handlers(limits, arrivals))
+                .directHandlers(PlainErrors.handlers(arrivals))
                 .addRouting(routing.any(new Dispatcher(
                         database.id(),
                         executeHandler,
-                        new RemoteHandler(database, limits, key, bodies),
-                        new AttachmentHandler(database, key, limits))))
+                        new RemoteHandler(database, key, bodies),
+                        new AttachmentHandler(database, key))))
                 .addRouting(sockets)
                 .build();
         try {

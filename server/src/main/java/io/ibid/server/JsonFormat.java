@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
+
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +57,7 @@ final class JsonFormat implements Format {
         for (Value id : summary.mutatedIds()) {
             Json.append(out.append(separator), id);
             separator = ",";
-            if (out.length() >= PIECE_BYTES) {
+            if (HTTP_IDS_PIECE_BYTES.isReachedBy(out.length())) {
                 pieces.accept(utf8(out));
                 out.setLength(0);
             }

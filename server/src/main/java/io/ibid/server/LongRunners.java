@@ -1,6 +1,10 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SCAN_TURN_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
+
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Shares the processors between long statements and everything else. A statement runs freely for some milliseconds, enough for most;
@@ -8,8 +12,6 @@ import java.util.concurrent.Semaphore;
  * of two, and the other stays free for short statements, sessions and {@code /health}.
  */
 final class LongRunners {
-    private static final long FREE_NANOS = 20_000_000;
-    private static final long TURN_NANOS = 100_000_000;
 
     private final Semaphore permits;
 
@@ -24,14 +26,14 @@ final class LongRunners {
 
     final class Pace implements AutoCloseable {
         private boolean permitted;
-        private long turnEnds = System.nanoTime() + FREE_NANOS;
+        private long turnBeganNs = System.nanoTime();
 
         private Pace() {}
 
         /** Called now and then; waits when it is not this statement's turn. */
         void keep() {
-            long now = System.nanoTime();
-            if (now < turnEnds) {
+            long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - turnBeganNs);
+            if (!(permitted ? HTTP_SCAN_TURN_MS : HTTP_SHORT_SCAN_MS).isReachedBy(elapsedMs)) {
                 return;
             }
             if (permitted) {
@@ -39,7 +41,7 @@ final class LongRunners {
             }
             permits.acquireUninterruptibly();
             permitted = true;
-            turnEnds = System.nanoTime() + TURN_NANOS;
+            turnBeganNs = System.nanoTime();
         }
 
         @Override

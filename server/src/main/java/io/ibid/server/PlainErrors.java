@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other failure. */
 final class PlainErrors implements DirectHandler {
-    private final int bodyBytesMax;
+
     private final Arrivals arrivals;
 
-    private PlainErrors(int bodyBytesMax, Arrivals arrivals) {
-        this.bodyBytesMax = bodyBytesMax;
+    private PlainErrors(Arrivals arrivals) {
+
         this.arrivals = arrivals;
     }
 
-    static DirectHandlers handlers(Limits limits, Arrivals arrivals) {
-        PlainErrors handler = new PlainErrors(limits.bodyBytesMax(), arrivals);
+    static DirectHandlers handlers(Arrivals arrivals) {
+        PlainErrors handler = new PlainErrors(arrivals);
         DirectHandlers.Builder handlers = DirectHandlers.builder();
         for (EventType type : EventType.values()) {
             handlers.addHandler(type, handler);
@@ -39,11 +39,12 @@ final class PlainErrors implements DirectHandler {
             // There the web server takes the end of the stream for an error of its own, and logs its stack.
             throw new CloseConnectionException("the client left in the middle of a header");
         }
-        Summary summary = Summary.failed(QueryType.UNKNOWN, failure(status, message));
+        Failure failure = failure(request, status, message);
+        Summary summary = Summary.failed(QueryType.UNKNOWN, failure);
         ByteWriter body = new ByteWriter().bytes(Format.JSON.head(summary));
         Format.JSON.tail(summary, body::bytes);
         return TransportResponse.builder()
-                .status(status)
+                .status(Status.create(failure.status()))
                 .headers(headers)
                 .header(HeaderNames.CONTENT_TYPE, Format.JSON.mediaType())
                 .keepAlive(false)
@@ -51,10 +52,17 @@ final class PlainErrors implements DirectHandler {
                 .build();
     }
 
-    private Failure failure(Status status, @Nullable String message) {
+    private static Failure failure(TransportRequest request, Status status, @Nullable String message) {
+        String encoding = request.headers().first(HeaderNames.CONTENT_ENCODING).orElse(null);
+        if (status.code() == 400 && encoding != null) {
+            return new Failure(
+                    415,
+                    "http/unsupported-media-type",
+                    "the Content-Encoding " + encoding + " is not supported; send the body uncompressed");
+        }
         String description = message == null || message.isBlank() ? status.reasonPhrase() : message;
         return switch (status.code()) {
-            case 413 -> RequestBody.tooLarge(bodyBytesMax);
+            case 413 -> RequestBody.tooLarge();
             case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);
             case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported, HTTP/1.1 is");

@@ -1,5 +1,9 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import io.ibid.peer.runtime.remote.Inquiry;
@@ -10,22 +14,18 @@ import java.util.concurrent.Semaphore;
  * statements.
  */
 final class RemoteHandler {
-    /** What is asked at the same time, each with answers of so many bytes, fits into the memory beside everything else. */
-    private static final int AT_ONCE = 4;
 
-    private static final long ANSWERS_BYTES_MAX = 32L * Limits.MIB;
-
-    private static final long WATCH_AFTER_MS = 200;
+    private static final long WATCH_EVERY_MS = 200;
 
     private final ServedDatabase database;
-    private final Limits limits;
+
     private final ApiKey apiKey;
     private final BodyBudget bodies;
-    private final Semaphore places = new Semaphore(AT_ONCE);
+    private final Semaphore places = new Semaphore(HTTP_RUNNING_REMOTE_QUERIES.intValue());
 
-    RemoteHandler(ServedDatabase database, Limits limits, ApiKey apiKey, BodyBudget bodies) {
+    RemoteHandler(ServedDatabase database, ApiKey apiKey, BodyBudget bodies) {
         this.database = database;
-        this.limits = limits;
+
         this.apiKey = apiKey;
         this.bodies = bodies;
     }
@@ -34,7 +34,7 @@ final class RemoteHandler {
     Answer execute(ServerRequest request, boolean strict, ClientWatch client) throws InterruptedException {
         try {
             apiKey.require(ExecuteHandler.header(request, HeaderNames.AUTHORIZATION));
-            if (!places.tryAcquire()) {
+            if (HTTP_RUNNING_REMOTE_QUERIES.observe(!places.tryAcquire())) {
                 throw new Failure(503, "http/unavailable", "too many remote queries run; try again in a moment")
                         .with("Retry-After", "1")
                         .refusal();
@@ -47,26 +47,27 @@ final class RemoteHandler {
         } catch (ClientGoneException | InterruptedException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            return new RemoteAnswer(Failure.of(e, Deadline.in(limits.timeout())), null);
+            return new RemoteAnswer(Failure.of(e, Deadline.ofRequest()), null);
         }
     }
 
     private ExecuteRequest read(ServerRequest request) throws InterruptedException {
         Format format = ExecuteHandler.bodyFormat(request);
         try (BodyBudget.Share memory = bodies.share()) {
-            return ExecuteRequest.of(format.parse(RequestBody.read(request, limits.bodyBytesMax(), memory)));
+            return ExecuteRequest.of(format.parse(RequestBody.read(request, memory)));
         }
     }
 
     private Answer ask(ExecuteRequest request, boolean strict, ClientWatch client) throws InterruptedException {
-        try (Inquiry inquiry = database.ask(request.statement(), request.arguments(), strict, ANSWERS_BYTES_MAX)) {
-            while (!inquiry.await(WATCH_AFTER_MS)) {
+        try (Inquiry inquiry =
+                database.ask(request.statement(), request.arguments(), strict, HTTP_REMOTE_RESPONSES_BYTES.value())) {
+            while (!inquiry.await(WATCH_EVERY_MS)) {
                 client.begin();
                 if (client.isGone()) {
                     throw new ClientGoneException();
                 }
             }
-            Spool rows = new Spool(database.scratchDirectory(), limits.spoolMemoryBytes());
+            Spool rows = new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
             try {
                 return RemoteAnswer.of(inquiry.answers(), rows);
             } catch (Throwable e) {

@@ -1,7 +1,12 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_DISCARDED_BODY_BYTES;
+
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
+import io.helidon.http.RequestException;
+import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,42 +14,47 @@ import java.util.Arrays;
 
 /** Reads the body of a request, up to a limit. */
 final class RequestBody {
-    /** How much of a body that is too long is read and thrown away, so that the client gets to see the answer. */
-    private static final long DISCARD_BYTES_MAX = 64L * Limits.MIB;
+    /** The rest of a refused body. It is kept in the request's context until the response is sent. */
+    private record Unread(InputStream in) {}
 
     private RequestBody() {}
 
     /** @throws Refusal 413 above the limit, 400 when the body breaks off, 503 when there is no memory for it */
-    static byte[] read(ServerRequest request, int bytesMax, BodyBudget.Share memory) throws InterruptedException {
+    static byte[] read(ServerRequest request, BodyBudget.Share memory) throws InterruptedException {
         if (!request.content().hasEntity()) {
             return new byte[0];
         }
         long declared = request.headers().contentLength().orElse(-1);
+        if (HTTP_BODY_BYTES.isExceededBy(declared) && request.headers().contains(HeaderValues.EXPECT_100)) {
+            throw closing(tooLarge());
+        }
         // Not closed: its close would read on, to an end that may never come.
         InputStream in = request.content().inputStream();
         try {
-            if (declared <= bytesMax) {
-                byte[] body = read(in, declared, bytesMax, memory);
-                if (body.length <= bytesMax) {
-                    return body;
-                }
-                discard(in);
-            } else if (!request.headers().contains(HeaderValues.EXPECT_100)) {
-                discard(in);
-            }
-        } catch (IOException
-                | RuntimeException e) { // the web server reports a broken chunk by whatever its parser threw
-            throw new Failure(400, "http/bad-request", "the body breaks off or its chunks are malformed")
-                    .with(HeaderNames.CONNECTION.defaultCase(), "close")
-                    .refusal();
+            return read(in, declared, memory);
+        } catch (Refusal refusal) {
+            request.context().register(new Unread(in));
+            throw closing(refusal.failure());
+        } catch (IOException | RuntimeException e) {
+            // The web server reports a broken chunk by whatever its parser threw, and refuses a huge one itself.
+            boolean isHuge =
+                    e instanceof RequestException refused && refused.status().code() == 413;
+            throw closing(
+                    isHuge
+                            ? tooLarge()
+                            : new Failure(400, "http/bad-request", "the body breaks off or its chunks are malformed"));
         }
-        throw tooLarge(bytesMax).refusal();
     }
 
-    /** The whole body, or one byte more than there may be. */
-    private static byte[] read(InputStream in, long declared, int bytesMax, BodyBudget.Share memory)
+    private static Refusal closing(Failure failure) {
+        return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
+    }
+
+    private static byte[] read(InputStream in, long declared, BodyBudget.Share memory)
             throws IOException, InterruptedException {
-        int length = declared >= 0 ? (int) declared + 1 : 8192;
+        requireWithinLimit(declared);
+        int bytesMax = HTTP_BODY_BYTES.intValue();
+        int length = declared >= 0 ? (int) declared + 1 : Math.min(8192, bytesMax + 1);
         memory.cover(length);
         byte[] body = new byte[length];
         int size = 0;
@@ -52,30 +62,42 @@ final class RequestBody {
         // unread.
         for (int count = in.read(body); count >= 0; count = in.read(body, size, body.length - size)) {
             size += count;
-            if (size > bytesMax) {
-                break;
-            }
+            requireWithinLimit(size);
             if (size == body.length) {
                 memory.cover(Math.min(2 * size, bytesMax + 1));
                 body = Arrays.copyOf(body, Math.min(2 * size, bytesMax + 1));
             }
         }
-        return size == body.length ? body : Arrays.copyOf(body, size);
+        return Arrays.copyOf(body, size);
     }
 
-    private static void discard(InputStream in) throws IOException {
-        byte[] piece = new byte[16 * 1024];
-        long discarded = 0;
-        for (int count = in.read(piece); count >= 0 && discarded < DISCARD_BYTES_MAX; count = in.read(piece)) {
-            discarded += count;
+    private static void requireWithinLimit(long bytes) {
+        if (HTTP_BODY_BYTES.isExceededBy(bytes)) {
+            throw tooLarge().refusal();
         }
     }
 
-    static Failure tooLarge(int bytesMax) {
+    /** Reads and drops the rest of a refused body, after the response: a client that is still sending would lose the response to a reset. */
+    static void discardUnread(ServerRequest request) {
+        Unread unread = request.context().get(Unread.class).orElse(null);
+        if (unread == null) {
+            return;
+        }
+        byte[] piece = new byte[16 * 1024];
+        try {
+            long discarded = 0;
+            for (int count = 0; count >= 0 && !HTTP_DISCARDED_BODY_BYTES.isReachedBy(discarded); discarded += count) {
+                count = unread.in().read(piece);
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new CloseConnectionException("the client stopped sending a refused body", e);
+        }
+    }
+
+    static Failure tooLarge() {
         return new Failure(
-                        413,
-                        "http/body-too-large",
-                        "the body is larger than the limit of " + bytesMax / Limits.MIB + " MiB")
-                .with(HeaderNames.CONNECTION.defaultCase(), "close");
+                413,
+                "http/body-too-large",
+                "the body is larger than the limit of " + Failure.size(HTTP_BODY_BYTES.value()));
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid.server;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** What a path stands for. */
 sealed interface Route {
@@ -19,7 +20,15 @@ sealed interface Route {
 
     record Unknown(String reason) implements Route {}
 
-    static Route of(String path, String databaseId) {
+    /** The scheme and host with which a request line in absolute form begins. */
+    Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*/?");
+
+    static Route of(String target, String databaseId) {
+        String path = target.startsWith("/") ? target : ORIGIN.matcher(target).replaceFirst("/");
+        if (path.equals("/_ditto")) {
+            return new Unknown(
+                    "nothing is served at /_ditto without a WebSocket upgrade; a proxy must pass on the headers Upgrade and Connection");
+        }
         List<String> segments = List.of(path.substring(1).split("/", -1));
         if (segments.equals(List.of("health"))) {
             return new Health();

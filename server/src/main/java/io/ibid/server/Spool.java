@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
@@ -24,7 +26,7 @@ final class Spool implements AutoCloseable {
 
     private final Path directory;
     private final int memoryMax;
-    private byte[] buffer = new byte[1024];
+    private byte[] buffer;
     private int buffered;
     private long size;
     private @Nullable FileChannel file;
@@ -32,6 +34,7 @@ final class Spool implements AutoCloseable {
     Spool(Path directory, int memoryMax) {
         this.directory = directory;
         this.memoryMax = memoryMax;
+        this.buffer = new byte[Math.min(1024, memoryMax)];
     }
 
     long size() {
@@ -48,6 +51,7 @@ final class Spool implements AutoCloseable {
 
     void write(byte[] bytes, int offset, int length) {
         size += length;
+        HTTP_SPOOL_MEMORY_BYTES.observe(size > memoryMax);
         int from = offset;
         int left = length;
         while (left > 0) {

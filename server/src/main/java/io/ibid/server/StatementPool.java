@@ -1,5 +1,12 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
+
+import io.ibid.core.threshold.Threshold;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
@@ -16,21 +23,19 @@ import java.util.function.Function;
  * are made as needed and end after a minute without work.
  */
 final class StatementPool implements AutoCloseable {
-    /** Most statements are done before this; only for the others is the connection watched. */
-    private static final long WATCH_AFTER_MS = 200;
 
     private static final long WATCH_EVERY_MS = 100;
 
     private final ThreadPoolExecutor threads;
     private volatile boolean closing;
 
-    StatementPool(String name, Limits limits) {
+    StatementPool(String name) {
         threads = new ThreadPoolExecutor(
-                limits.threads(),
-                limits.threads(),
+                HTTP_RUNNING_STATEMENTS.intValue(),
+                HTTP_RUNNING_STATEMENTS.intValue(),
                 60,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(limits.queueLength()),
+                new ArrayBlockingQueue<>(HTTP_QUEUED_STATEMENTS.intValue()),
                 StatementThread.factory(name + "-statement-"));
         threads.allowCoreThreadTimeOut(true);
     }
@@ -56,7 +61,10 @@ final class StatementPool implements AutoCloseable {
         });
         try {
             threads.execute(work);
+            HTTP_RUNNING_STATEMENTS.observe(!threads.getQueue().isEmpty());
+            HTTP_QUEUED_STATEMENTS.observe(false);
         } catch (RejectedExecutionException e) {
+            HTTP_QUEUED_STATEMENTS.observe(true);
             throw new Failure(503, "http/unavailable", "too many statements are waiting; try again in a moment")
                     .with("Retry-After", "1")
                     .refusal();
@@ -73,7 +81,7 @@ final class StatementPool implements AutoCloseable {
     private Answer await(
             FutureTask<Answer> work, AtomicBoolean begun, AtomicBoolean gone, Deadline deadline, ClientWatch client)
             throws InterruptedException {
-        long waitMs = WATCH_AFTER_MS;
+        long waitMs = HTTP_CLIENT_WATCH_MS.startTimer();
         while (true) {
             try {
                 Answer answer = work.get(waitMs, TimeUnit.MILLISECONDS);
@@ -83,6 +91,7 @@ final class StatementPool implements AutoCloseable {
                 }
                 return answer;
             } catch (TimeoutException e) {
+                HTTP_CLIENT_WATCH_MS.expired();
                 waitMs = WATCH_EVERY_MS;
                 client.begin();
                 if (client.isGone()) {
@@ -120,14 +129,18 @@ final class StatementPool implements AutoCloseable {
         });
     }
 
-    /** Running statements get two seconds to finish, then are asked to end and get eight more. Takes no new ones. */
+    private boolean outlasts(Threshold timeoutMs) throws InterruptedException {
+        return timeoutMs.observe(!threads.awaitTermination(timeoutMs.value(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Running statements get some time to finish, are then cancelled, and at last interrupted. Takes no new ones. */
     @Override
     public void close() {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(2, TimeUnit.SECONDS)) {
+            if (outlasts(HTTP_SHUTDOWN_DRAIN_MS)) {
                 closing = true;
-                if (!threads.awaitTermination(8, TimeUnit.SECONDS)) {
+                if (outlasts(HTTP_SHUTDOWN_CANCEL_MS)) {
                     threads.shutdownNow();
                 }
             }

@@ -1,5 +1,9 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_CHECK_INTERVAL_ROWS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.util.function.BooleanSupplier;
@@ -10,15 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 final class StatementRunner {
-    private static final int ROWS_BETWEEN_CHECKS = 64;
 
     private final ServedDatabase database;
-    private final Limits limits;
+
     private final LongRunners longRunners;
 
-    StatementRunner(ServedDatabase database, Limits limits) {
+    StatementRunner(ServedDatabase database) {
         this.database = database;
-        this.limits = limits;
+
         this.longRunners = new LongRunners(Runtime.getRuntime().availableProcessors());
     }
 
@@ -36,7 +39,7 @@ final class StatementRunner {
         } catch (RuntimeException | StackOverflowError e) {
             return Answer.failed(QueryType.UNKNOWN, Failure.of(e, wish.deadline()));
         }
-        Spool rows = new Spool(database.scratchDirectory(), limits.spoolMemoryBytes());
+        Spool rows = new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
         try {
             return new StatementAnswer(run(request, wish, rows), rows);
         } catch (Throwable e) { // the pool thread lives on; errors of the virtual machine reach the log and the client
@@ -82,11 +85,11 @@ final class StatementRunner {
         try (LongRunners.Pace pace = longRunners.begin()) {
             for (ServedDatabase.@Nullable Row row = outcome.next(); row != null; row = outcome.next()) {
                 byte[] encoded = encoder.encode(row);
-                if (rows.size() + encoded.length > limits.answerBytesMax()) {
-                    throw tooLarge(count, limits.answerBytesMax());
+                if (HTTP_RESPONSE_BYTES.isExceededBy(rows.size() + encoded.length)) {
+                    throw tooLarge(count);
                 }
                 rows.write(encoded);
-                if (++count % ROWS_BETWEEN_CHECKS == 0) {
+                if (HTTP_CHECK_INTERVAL_ROWS.observe(++count % HTTP_CHECK_INTERVAL_ROWS.value() == 0)) {
                     check(wish);
                     pace.keep();
                 }
@@ -104,10 +107,10 @@ final class StatementRunner {
         }
     }
 
-    private static IbidException tooLarge(int count, long limit) {
+    private static IbidException tooLarge(int count) {
         return new IbidException(
                 ErrorCode.QUERY_EXECUTION,
-                "query result is too large: its first " + count + " documents fill the limit of " + limit / Limits.MIB
-                        + " MiB for an answer; add LIMIT");
+                "query result is too large: its first " + count + " documents fill the limit of "
+                        + Failure.size(HTTP_RESPONSE_BYTES.value()) + " for an answer; add LIMIT");
     }
 }

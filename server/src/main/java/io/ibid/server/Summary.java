@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_LISTED_WARNINGS;
+
 import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param items how many rows there are
  * @param commitId at which the statement ran or which it made; null when none did
  * @param mutatedIds not copied: there may be millions, packed
- * @param warnings at most {@link #WARNINGS_MAX}
+ * @param warnings at most {@code HTTP_LISTED_WARNINGS}
  */
 record Summary(
         QueryType type,
@@ -21,10 +23,8 @@ record Summary(
         List<ServedDatabase.Warning> warnings,
         long totalWarnings) {
 
-    static final int WARNINGS_MAX = 10;
-
     Summary {
-        warnings = List.copyOf(warnings.subList(0, Math.min(WARNINGS_MAX, warnings.size())));
+        warnings = List.copyOf(warnings.subList(0, HTTP_LISTED_WARNINGS.cap(warnings.size())));
     }
 
     static Summary failed(QueryType type, Failure failure) {

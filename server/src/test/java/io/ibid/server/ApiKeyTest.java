@@ -29,6 +29,7 @@ final class ApiKeyTest {
     void a_generated_key_is_shown_once_and_works_after_every_restart() {
         ApiKeyFile.Kept first = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
         assertThat(first.text()).matches("[A-Za-z0-9]{8}ibidapikey[A-Za-z0-9]{32}");
+        new ApiKeyFile(directory).save(first.key());
         ApiKeyFile.Kept second = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
         assertThat(second.text()).isNull();
         assertThatCode(() -> second.key().require("Bearer " + first.text())).doesNotThrowAnyException();
@@ -38,8 +39,9 @@ final class ApiKeyTest {
 
     @Test
     void only_the_hash_of_a_generated_key_is_stored() throws IOException {
-        String text = Objects.requireNonNull(
-                new ApiKeyFile(directory).readOrGenerate(new SecureRandom()).text());
+        ApiKeyFile.Kept generated = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
+        new ApiKeyFile(directory).save(generated.key());
+        String text = Objects.requireNonNull(generated.text());
         String content = Files.readString(directory.resolve("ditto_auth").resolve("http_api_key"));
         assertThat(content)
                 .startsWith("sha256 ")

@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.ByteWriter;
@@ -19,7 +20,7 @@ class FormatTest {
         for (Format format : List.of(Format.JSON, Format.CBOR)) {
             ByteWriter body = new ByteWriter().bytes(format.head(summary));
             format.tail(summary, piece -> {
-                assertThat(piece.length).isLessThan(Format.PIECE_BYTES + 100);
+                assertThat(piece.length).isLessThan(HTTP_IDS_PIECE_BYTES.intValue() + 100);
                 body.bytes(piece);
             });
             assertThat(((Value.Struct) format.parse(body.toByteArray())).get("mutatedDocumentIds"))

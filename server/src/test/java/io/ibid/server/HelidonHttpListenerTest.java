@@ -10,6 +10,8 @@ import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,6 +52,19 @@ final class HelidonHttpListenerTest {
                 assertThat(server.generatedApiKey()).isNull();
                 assertThat(status(server, KEY)).isNotEqualTo(401);
                 assertThat(status(server, key)).isEqualTo(401);
+            }
+        }
+    }
+
+    @Test
+    void a_start_that_fails_keeps_no_key_that_was_never_shown() throws Exception {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(directory, "demo"));
+                ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> HttpListener.find()
+                            .start(database, new HttpOptions("127.0.0.1", taken.getLocalPort(), null)))
+                    .hasMessageContaining("in use");
+            try (HttpServer server = start(database, null)) {
+                assertThat(server.generatedApiKey()).hasSize(50);
             }
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -18,13 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpEndpointTest {
-    private static final Limits LIMITS = TestServer.limits(Duration.ofSeconds(5), 4, 8);
+    private static final Tuning LIMITS = TestServer.limits(Duration.ofSeconds(5), 4, 8);
 
     @TempDir
     Path directory;
 
     private HttpEndpoint open(String host, int port) {
-        return HttpEndpoint.open(new ScriptedDatabase(directory), host, port, ApiKey.of(TestServer.KEY), LIMITS);
+        return HttpEndpoint.open(new ScriptedDatabase(directory), host, port, ApiKey.of(TestServer.KEY));
     }
 
     @Test

@@ -1,5 +1,15 @@
 package io.ibid.server;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.IOException;
@@ -21,18 +31,28 @@ final class TestServer implements AutoCloseable {
     final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    TestServer(Path directory, Limits limits) {
+    private final Tuning.Scope scope;
+
+    TestServer(Path directory, Tuning limits) {
+        scope = limits.install();
         database = new ScriptedDatabase(directory);
-        endpoint = HttpEndpoint.open(database, "127.0.0.1", 0, ApiKey.of(KEY), limits);
+        endpoint = HttpEndpoint.open(database, "127.0.0.1", 0, ApiKey.of(KEY));
     }
 
-    static Limits limits(Duration timeout, int threads, int queueLength) {
+    static Tuning limits(Duration timeout, int threads, int queueLength) {
         return limits(Duration.ofSeconds(75), timeout, threads, queueLength);
     }
 
-    static Limits limits(Duration silence, Duration timeout, int threads, int queueLength) {
-        return new Limits(
-                1024 * 1024, 4L * Limits.MIB, 4096, silence, timeout, Duration.ofMillis(150), threads, queueLength);
+    static Tuning limits(Duration silence, Duration timeout, int threads, int queueLength) {
+        return Tuning.production()
+                .with(HTTP_BODY_BYTES, 1 << 20)
+                .with(HTTP_RESPONSE_BYTES, 4 << 20)
+                .with(HTTP_SPOOL_MEMORY_BYTES, 4096)
+                .with(HTTP_READ_TIMEOUT_MS, silence.toMillis())
+                .with(HTTP_REQUEST_TIMEOUT_MS, timeout.toMillis())
+                .with(HTTP_COMMIT_WAIT_MS, 150)
+                .with(HTTP_RUNNING_STATEMENTS, threads)
+                .with(HTTP_QUEUED_STATEMENTS, queueLength);
     }
 
     URI uri(String path) {
@@ -77,5 +97,6 @@ final class TestServer implements AutoCloseable {
         database.released.countDown();
         endpoint.close(); // first: the client would wait for its open requests
         client.close();
+        scope.close();
     }
 }

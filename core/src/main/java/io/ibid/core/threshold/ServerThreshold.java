@@ -2,7 +2,64 @@ package io.ibid.core.threshold;
 
 /** Thresholds of the HTTP server. */
 public enum ServerThreshold implements Threshold {
-    ;
+    /** Size of a request's body. */
+    HTTP_BODY_BYTES(Range.limit(16 << 20)),
+    /** Bytes of a refused body that are read and dropped, so that closing does not reset the connection under the response. */
+    HTTP_DISCARDED_BODY_BYTES(Range.limit(64 << 20)),
+    /** Size up to which a body does not count against the budget of all bodies. */
+    HTTP_UNBUDGETED_BODY_BYTES(Range.tunable(64 << 10, 0, 1_024)),
+    /** Memory for all bodies together, where a sixteenth of the heap would be more. */
+    HTTP_BODY_BUDGET_BYTES(Range.limit(1L << 36)),
+    /** Time for which a request waits for memory for its body; then it gets 503. */
+    HTTP_BODY_BUDGET_WAIT_MS(Range.limit(5_000)),
+    /** Size of the rows of a SELECT. */
+    HTTP_RESPONSE_BYTES(Range.limit(64 << 20)),
+    /** Bytes of a response that stay in memory; a longer one goes through a file. */
+    HTTP_SPOOL_MEMORY_BYTES(Range.tunable(128 << 10, 16, 2_048)),
+    /** Size of the pieces in which the ids of mutated documents are encoded. */
+    HTTP_IDS_PIECE_BYTES(Range.tunable(64 << 10, 1, 256)),
+    /** Warnings that a response lists. */
+    HTTP_LISTED_WARNINGS(Range.limit(10)),
+
+    /** Time without progress after which a connection is closed; proxies and clients give up idle ones after 30 to 60 s. */
+    HTTP_READ_TIMEOUT_MS(Range.limit(75_000)),
+    /** Time for one request, from the end of its body to its last row. */
+    HTTP_REQUEST_TIMEOUT_MS(Range.limit(30_000)),
+    /** Time for which a request waits for the commit that {@code X-DITTO-TXN-ID} names. */
+    HTTP_COMMIT_WAIT_MS(Range.limit(5_000)),
+    /** Time after which the connection of a running statement is watched for the client's departure. */
+    HTTP_CLIENT_WATCH_MS(Range.tunable(200, 1, 10)),
+
+    /** Statements that run at once: enough for writers to share an fsync, and for short statements to run beside scans. */
+    HTTP_RUNNING_STATEMENTS(Range.limit(32)),
+    /** Statements that wait for a thread; a further one gets 503. */
+    HTTP_QUEUED_STATEMENTS(Range.limit(1_024)),
+    /** Rows of a SELECT between two checks of its deadline, its client and its turn. */
+    HTTP_CHECK_INTERVAL_ROWS(Range.tunable(64, 1, 4)),
+    /** Time for which a scan runs before it has to take turns with other long scans. */
+    HTTP_SHORT_SCAN_MS(Range.tunable(20, 0, 1)),
+    /** Length of a long scan's turn. */
+    HTTP_SCAN_TURN_MS(Range.tunable(100, 0, 1)),
+    /** Time for running statements to finish when the server stops; then they are cancelled. */
+    HTTP_SHUTDOWN_DRAIN_MS(Range.limit(2_000)),
+    /** Time for cancelled statements to end; then their threads are interrupted. */
+    HTTP_SHUTDOWN_CANCEL_MS(Range.limit(8_000)),
+
+    /** Remote queries that run at once; a further one gets 503. */
+    HTTP_RUNNING_REMOTE_QUERIES(Range.limit(4)),
+    /** Size of all devices' responses to one remote query. */
+    HTTP_REMOTE_RESPONSES_BYTES(Range.limit(32 << 20)),
+
+    /** Length that an API key must have. */
+    API_KEY_MIN_CHARS(Range.limit(16)),
+    /** Size of the body of a login request. */
+    LOGIN_REQUEST_BYTES(Range.limit(64 << 10)),
+    /** Time for which the challenge of a login is valid. */
+    LOGIN_CHALLENGE_LIFE_MS(Range.limit(60_000)),
+    /** Time for which a login is valid. */
+    LOGIN_LIFE_MS(Range.limit(7 * 24 * 3_600_000L)),
+    /** Frames of a device's WebSocket that its session has not taken yet; beyond it the server stops reading. */
+    WEBSOCKET_QUEUED_FRAMES(Range.tunable(16, 1, 2));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -9,11 +9,12 @@ import java.util.SequencedSet;
 public final class Rejections {
     private final SequencedSet<Rejection> known = new LinkedHashSet<>();
 
-    private record Rejection(String client, String cause) {}
+    /** Hash codes only, since clients choose the length of the texts. A collision costs one warning. */
+    private record Rejection(int client, int cause) {}
 
     /** Records a rejection, and returns whether it is the first with this cause since the client was last accepted. */
     public synchronized boolean isNew(String client, String cause) {
-        boolean isNew = known.add(new Rejection(client, cause));
+        boolean isNew = known.add(new Rejection(client.hashCode(), cause.hashCode()));
         if (REMEMBERED_REJECTIONS.isExceededBy(known.size())) {
             known.removeFirst();
         }
@@ -22,6 +23,6 @@ public final class Rejections {
 
     /** Forgets the rejections of a client that was accepted. */
     public synchronized void reset(String client) {
-        known.removeIf(rejection -> rejection.client().equals(client));
+        known.removeIf(rejection -> rejection.client() == client.hashCode());
     }
 }

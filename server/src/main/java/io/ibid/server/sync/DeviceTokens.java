@@ -1,5 +1,8 @@
 package io.ibid.server.sync;
 
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -11,6 +14,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.Threshold;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the device with a certain key has logged in. Both are good for one database only. Thread-safe.
  */
 final class DeviceTokens {
-    private static final Duration CHALLENGE_LIFE = Duration.ofMinutes(1);
+
     private static final String USE = "use";
     private static final String CHALLENGE = "challenge";
     private static final String DEVICE = "device";
@@ -52,11 +56,12 @@ final class DeviceTokens {
 
     /** Something new to sign, so that nobody can log in with what a device has signed earlier. */
     String challenge() {
-        return sign(claims(CHALLENGE, CHALLENGE_LIFE).jwtID(UUID.randomUUID().toString()));
+        return sign(claims(CHALLENGE, Duration.ofMillis(LOGIN_CHALLENGE_LIFE_MS.value()))
+                .jwtID(UUID.randomUUID().toString()));
     }
 
     boolean isChallenge(String token) {
-        return read(token, CHALLENGE) != null;
+        return read(token, CHALLENGE, LOGIN_CHALLENGE_LIFE_MS) != null;
     }
 
     /** The token of a device. */
@@ -71,7 +76,7 @@ final class DeviceTokens {
      */
     @Nullable
     Instant validUntil(String token, String peerKey) {
-        JWTClaimsSet claims = read(token, DEVICE);
+        JWTClaimsSet claims = read(token, DEVICE, LOGIN_LIFE_MS);
         return claims != null && peerKey.equals(claims.getSubject())
                 ? claims.getExpirationTime().toInstant()
                 : null;
@@ -96,7 +101,7 @@ final class DeviceTokens {
         return token.serialize();
     }
 
-    private @Nullable JWTClaimsSet read(String text, String use) {
+    private @Nullable JWTClaimsSet read(String text, String use, Threshold life) {
         try {
             SignedJWT token = SignedJWT.parse(text);
             if (!token.verify(verifier)) {
@@ -106,7 +111,8 @@ final class DeviceTokens {
             boolean isGood = List.of(databaseId).equals(claims.getAudience())
                     && use.equals(claims.getStringClaim(USE))
                     && claims.getExpirationTime() != null
-                    && clock.instant().isBefore(claims.getExpirationTime().toInstant());
+                    && !life.observe(
+                            !clock.instant().isBefore(claims.getExpirationTime().toInstant()));
             return isGood ? claims : null;
         } catch (ParseException | JOSEException noTokenOfOurs) {
             return null;

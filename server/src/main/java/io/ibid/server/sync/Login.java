@@ -1,5 +1,8 @@
 package io.ibid.server.sync;
 
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
+
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
@@ -11,6 +14,7 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.Rejections;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -32,14 +36,13 @@ import org.slf4j.LoggerFactory;
 final class Login {
     private static final Logger log = LoggerFactory.getLogger(Login.class);
 
-    static final Duration LIFE = Duration.ofDays(7);
-    private static final int BODY_BYTES_MAX = 64 << 10;
     private static final String JSON = "application/json";
 
     private final String databaseId;
     private final DeviceTokens tokens;
     private final ECPublicKey curve;
     private final @Nullable String developmentToken;
+    private final Rejections rejections = new Rejections();
     private final AtomicBoolean warned = new AtomicBoolean();
 
     /**
@@ -68,19 +71,20 @@ final class Login {
             refuse(
                     response,
                     Status.BAD_REQUEST_400,
-                    "the body is not a JSON object of at most " + BODY_BYTES_MAX + " bytes");
+                    "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes");
             return;
         }
         String peerKey = text(asked, "peerKey");
         String refusal = refusal(asked, peerKey);
+        String client = peerKey.isEmpty() ? request.remotePeer().host() : peerKey;
         if (refusal != null) {
-            log.warn(
-                    "login of {} refused: {}",
-                    peerKey.isEmpty() ? request.remotePeer().host() : peerKey,
-                    refusal);
+            if (rejections.isNew(client, refusal)) {
+                log.warn("login of {} refused: {}", client, refusal);
+            }
             refuse(response, Status.UNAUTHORIZED_401, refusal);
             return;
         }
+        rejections.reset(client);
         answer(response, Status.OK_200, accepted(peerKey));
     }
 
@@ -92,8 +96,10 @@ final class Login {
 
     private static Value.@Nullable Struct body(ServerRequest request) {
         try {
-            byte[] body = request.content().inputStream().readNBytes(BODY_BYTES_MAX + 1);
-            return body.length <= BODY_BYTES_MAX && Json.parse(body) instanceof Value.Struct struct ? struct : null;
+            byte[] body = request.content().inputStream().readNBytes(LOGIN_REQUEST_BYTES.intValue() + 1);
+            return !LOGIN_REQUEST_BYTES.isExceededBy(body.length) && Json.parse(body) instanceof Value.Struct struct
+                    ? struct
+                    : null;
         } catch (IOException | MalformedException noObject) {
             return null;
         }
@@ -103,7 +109,8 @@ final class Login {
         String database = text(asked, "databaseID").isEmpty() ? text(asked, "appID") : text(asked, "databaseID");
         String provider = text(asked, "provider");
         if (!database.equals(databaseId)) {
-            return "this server has no database \"" + database + "\"";
+            return "this server has no database \"" + database + "\"; it serves \"" + databaseId
+                    + "\" (set with --database)";
         }
         if (!provider.equals(Logins.DEVELOPMENT)) {
             return "this server knows no provider \"" + provider + "\", only " + Logins.DEVELOPMENT;
@@ -142,6 +149,7 @@ final class Login {
     }
 
     private Value.Struct accepted(String peerKey) {
+        Duration life = Duration.ofMillis(LOGIN_LIFE_MS.value());
         Value.Struct everything = Value.Struct.builder(2)
                 .put("everything", Value.of(true))
                 .put("queriesByCollection", Value.Struct.builder(0).build())
@@ -152,10 +160,10 @@ final class Login {
                 .put("remoteQuery", Value.of(true))
                 .build();
         return Value.Struct.builder(6)
-                .put("jwt", Value.of(tokens.issue(peerKey, LIFE)))
+                .put("jwt", Value.of(tokens.issue(peerKey, life)))
                 .put("caCertificates", new Value.Array(List.of()))
                 .put("userID", Value.of("development"))
-                .put("expirationSeconds", Value.of(LIFE.toSeconds()))
+                .put("expirationSeconds", Value.of(life.toSeconds()))
                 .put("permissions", permissions)
                 .put("clientInfo", Value.Struct.builder(0).build())
                 .build();

@@ -1,5 +1,6 @@
 package io.ibid.server.sync;
 
+import static io.ibid.core.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import io.helidon.common.buffers.BufferData;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * makes that thread wait, and so, by TCP, the device.
  */
 final class SyncSocket implements WsListener, Wire {
-    private static final int WAITING_MAX = 16;
+
     private static final int HEADER_BYTES_SMALL = 2;
     private static final int HEADER_BYTES_MEDIUM = 4;
     private static final int HEADER_BYTES_LARGE = 10;
@@ -41,7 +42,7 @@ final class SyncSocket implements WsListener, Wire {
     private final DeviceTokens tokens;
     private final InstantSource clock;
     private final Consumer<Wire> opened;
-    private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WEBSOCKET_QUEUED_FRAMES.intValue());
     private byte[] partial = new byte[0];
     private volatile @Nullable WsSession session;
     private volatile @Nullable Thread connection;
@@ -123,6 +124,11 @@ final class SyncSocket implements WsListener, Wire {
     }
 
     @Override
+    public void onPing(WsSession from, BufferData data) {
+        from.pong(data);
+    }
+
+    @Override
     public void onClose(WsSession from, int status, String reason) {
         gone = true;
         end();
@@ -135,6 +141,7 @@ final class SyncSocket implements WsListener, Wire {
     }
 
     private void put(byte[] frame) {
+        WEBSOCKET_QUEUED_FRAMES.observe(frames.remainingCapacity() == 0);
         try {
             while (!closed && !frames.offer(frame, 1, TimeUnit.SECONDS)) {
                 // The session is busy; it takes the next frame when it can.

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.remote;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.remote.Question;
 import io.ibid.core.remote.RemoteQueries;
@@ -41,7 +43,7 @@ public final class Inquiry implements AutoCloseable {
     }
 
     private boolean takesRoom(long bytes) {
-        boolean fits = bytes <= bytesLeft;
+        boolean fits = !HTTP_REMOTE_RESPONSES_BYTES.observe(bytes > bytesLeft);
         bytesLeft -= fits ? bytes : 0;
         return fits;
     }

@@ -1,0 +1,293 @@
+package io.ibid.server;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_DISCARDED_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.threshold.ServerThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.ServerAddress;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Crosses every threshold of the HTTP server, over loopback sockets. */
+@Tag("slow")
+@Timeout(300)
+final class ServerThresholdTest {
+    private static final String POST =
+            "POST /api/v5/store/execute HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY + "\r\n";
+    private static final String ASK = "SYNC CONTEXT (PEERS WHERE true) SELECT * FROM notes";
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning production = Tuning.production().recordingTo(coverage);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        for (long seed = 1; seed <= 4; seed++) {
+            statementsAndSyncAgreeWithAMap(seed);
+        }
+        aBodyIsRefusedAsSoonAsItPassesTheLimit();
+        overloadByBodiesIs503();
+        responsesAreBounded();
+        statementsQueueTimeOutAndAreEndedByTheShutdown();
+        aStalledRequestIsClosed();
+        loginsAreBoundedAndExpire();
+        remoteQueriesAreBounded();
+        assertThatThrownBy(() -> withTuning(production, () -> ApiKey.of("short")))
+                .hasMessageContaining("16 characters");
+
+        assertThat(coverage.gaps(ServerThreshold.values())).isEmpty();
+    }
+
+    private static <T> T withTuning(Tuning tuning, Callable<T> body) throws Exception {
+        try (Tuning.Scope scope = tuning.install()) {
+            return body.call();
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            Thread.sleep(10);
+        }
+    }
+
+    /** Tiny values for this area alone; the model-based test draws all areas together. */
+    private Tuning tiny(Random random) {
+        Tuning tuning = production;
+        for (ServerThreshold threshold : ServerThreshold.values()) {
+            tuning = tuning.with(
+                    threshold,
+                    random.nextLong(
+                            threshold.range().tinyMin(), threshold.range().tinyMax() + 1));
+        }
+        return tuning;
+    }
+
+    private static OpenDatabase deviceOf(RealServer server) {
+        OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+        String url = server.uri("").toString();
+        device.logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
+        server.database.startSync(List.of(), List.of());
+        device.startSync(List.of(), List.of(url));
+        return device;
+    }
+
+    private static void insert(OpenDatabase device, String id, String text) {
+        Value.Struct arguments = Value.Struct.builder()
+                .put("id", Value.of(id))
+                .put("text", Value.of(text))
+                .build();
+        device.execute("INSERT INTO notes DOCUMENTS ({'_id': :id, 'text': :text})", arguments, ExecuteOptions.STANDARD)
+                .close();
+    }
+
+    private void statementsAndSyncAgreeWithAMap(long seed) throws Exception {
+        Random random = new Random(seed);
+        Map<String, String> model = new TreeMap<>();
+        try (Tuning.Scope scope = tiny(random).install();
+                RealServer server = new RealServer(directory.resolve("seed-" + seed));
+                OpenDatabase device = deviceOf(server)) {
+            for (int step = 0; step < 12; step++) {
+                String text = "é".repeat(1 << random.nextInt(14));
+                insert(device, "device-" + step, text);
+                model.put("device-" + step, text);
+                String prefix = "http-" + step + "-";
+                List<String> ids = IntStream.rangeClosed(0, random.nextInt(40))
+                        .mapToObj(i -> prefix + i)
+                        .toList();
+                ids.forEach(id -> model.put(id, id));
+                String documents =
+                        ids.stream().map(id -> note(id, id)).collect(Collectors.joining(",", "{\"all\":[", "]}"));
+                assertThat(TestServer.envelope(server.execute("v5", "INSERT INTO notes DOCUMENTS (:all)", documents))
+                                .get("mutatedDocumentIds"))
+                        .isEqualTo(new Value.Array(
+                                ids.stream().<Value>map(Value::of).toList()));
+            }
+            await(() ->
+                    server.execute("SELECT COUNT(*) AS n FROM notes").body().contains("{\"n\":" + model.size() + "}"));
+            String expected = model.entrySet().stream()
+                    .map(entry -> note(entry.getKey(), entry.getValue()))
+                    .collect(Collectors.joining(",", "[", "]"));
+            assertThat(TestServer.envelope(server.execute("SELECT * FROM notes ORDER BY _id"))
+                            .get("items"))
+                    .as("seed " + seed)
+                    .isEqualTo(Json.parse(expected));
+        }
+    }
+
+    private static String note(String id, String text) {
+        return "{\"_id\":\"" + id + "\",\"text\":\"" + text + "\"}";
+    }
+
+    private void aBodyIsRefusedAsSoonAsItPassesTheLimit() throws IOException {
+        Tuning tuning = production.with(HTTP_BODY_BYTES, 2_048).with(HTTP_DISCARDED_BODY_BYTES, 2_048);
+        String chunk = "400\r\n" + " ".repeat(1_024) + "\r\n";
+        try (TestServer server = new TestServer(directory, tuning);
+                RawConnection chunked = new RawConnection(server.endpoint.port());
+                RawConnection declared = new RawConnection(server.endpoint.port())) {
+            chunked.send(POST + "Transfer-Encoding: chunked\r\n\r\n" + chunk.repeat(3));
+            assertThat(chunked.response()).startsWith("HTTP/1.1 413 ").contains("limit of 2048 bytes");
+            assertThat(chunked.send(chunk.repeat(3)).awaitClose()).isEmpty();
+            assertThat(declared.send(POST + "Content-Length: 2049\r\n\r\n").response())
+                    .startsWith("HTTP/1.1 413 ");
+        }
+    }
+
+    private void overloadByBodiesIs503() throws Exception {
+        Tuning tuning = production
+                .with(HTTP_BODY_BYTES, 200_000)
+                .with(HTTP_BODY_BUDGET_BYTES, 0)
+                .with(HTTP_BODY_BUDGET_WAIT_MS, 20);
+        try (TestServer server = new TestServer(directory, tuning)) {
+            Callable<HttpResponse<String>> good = () -> server.send(server.request("/api/v5/store/execute")
+                    .POST(BodyPublishers.ofString("{\"statement\":\"ROWS 1 1\"}" + " ".repeat(100_000))));
+            try (RawConnection upload = new RawConnection(server.endpoint.port())) {
+                // The server asks for the body once it has reserved the memory for it.
+                upload.send(POST + "Content-Length: 190000\r\nExpect: 100-continue\r\n\r\n");
+                assertThat(upload.response()).startsWith("HTTP/1.1 100 ");
+                HttpResponse<String> refused = good.call();
+                assertThat(refused.statusCode()).isEqualTo(503);
+                assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
+                assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
+            }
+            await(() -> good.call().statusCode() == 200);
+        }
+    }
+
+    private void responsesAreBounded() throws Exception {
+        try (TestServer server = new TestServer(
+                directory, production.with(HTTP_RESPONSE_BYTES, 20_000).with(HTTP_COMMIT_WAIT_MS, 10))) {
+            assertThat(server.execute("ROWS 200 1").statusCode()).isEqualTo(200);
+            assertThat(server.execute("ROWS 200 200").body()).contains("limit of 20000 bytes");
+            assertThat(server.execute("WARN 11").body())
+                    .contains("warning 9", "\"totalWarningsCount\":11")
+                    .doesNotContain("warning 10");
+            assertThat(server.send(server.post("ROWS 0 0").header("X-DITTO-TXN-ID", "41"))
+                            .statusCode())
+                    .isEqualTo(200);
+            assertThat(server.send(server.post("ROWS 0 0").header("X-DITTO-TXN-ID", "42"))
+                            .statusCode())
+                    .isEqualTo(404);
+        }
+    }
+
+    private void statementsQueueTimeOutAndAreEndedByTheShutdown() throws Exception {
+        Tuning tuning = production
+                .with(HTTP_RUNNING_STATEMENTS, 1)
+                .with(HTTP_QUEUED_STATEMENTS, 1)
+                .with(HTTP_SHUTDOWN_DRAIN_MS, 10);
+        try (TestServer server = new TestServer(
+                directory, tuning.with(HTTP_REQUEST_TIMEOUT_MS, 500).with(HTTP_SHUTDOWN_CANCEL_MS, 10))) {
+            CompletableFuture<HttpResponse<String>> held = start(server, "HOLD");
+            server.database.begun.await();
+            List<CompletableFuture<HttpResponse<String>>> late = IntStream.range(0, 4)
+                    .mapToObj(i -> start(server, "ROWS 0 0"))
+                    .toList();
+            assertThat(late.stream().map(response -> response.join().statusCode()))
+                    .containsOnly(408, 503);
+            server.endpoint.close();
+            assertThat(held.handle((response, failure) -> failure != null || response.statusCode() != 200)
+                            .join())
+                    .isTrue();
+        }
+        try (TestServer server = new TestServer(directory, tuning)) {
+            CompletableFuture<HttpResponse<String>> waiting = start(server, "WAIT");
+            server.database.begun.await();
+            server.endpoint.close();
+            assertThat(server.database.cancelled.getCount()).isZero();
+            waiting.cancel(true);
+        }
+    }
+
+    private static CompletableFuture<HttpResponse<String>> start(TestServer server, String statement) {
+        return server.client.sendAsync(server.post(statement).build(), BodyHandlers.ofString());
+    }
+
+    private void aStalledRequestIsClosed() throws IOException {
+        try (TestServer server = new TestServer(directory, production.with(HTTP_READ_TIMEOUT_MS, 300));
+                RawConnection stalled = new RawConnection(server.endpoint.port())) {
+            assertThat(stalled.send(POST + "Content-Length: 100\r\n\r\n{").awaitClose())
+                    .doesNotContain(" 200 ");
+        }
+    }
+
+    private void loginsAreBoundedAndExpire() throws Exception {
+        try (RealServer server = new RealServer(directory.resolve("logins"));
+                OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            ServerAddress address = ServerAddress.parse(server.uri("").toString());
+            assertThatThrownBy(() -> withTuning(
+                            production, () -> device.logins().login(address, Logins.DEVELOPMENT, "x".repeat(70_000))))
+                    .hasMessageContaining("at most 65536 bytes");
+            assertThatThrownBy(() -> withTuning(
+                            production.with(LOGIN_CHALLENGE_LIFE_MS, 0),
+                            () -> device.logins().login(address, Logins.DEVELOPMENT, "t")))
+                    .hasMessageContaining("older than a minute");
+        }
+        try (Tuning.Scope scope = production.with(LOGIN_LIFE_MS, 0).install();
+                RealServer server = new RealServer(directory.resolve("expired"));
+                OpenDatabase device = deviceOf(server)) {
+            await(() -> device.partners().toString().contains("the login is missing, expired or of another device"));
+        }
+    }
+
+    private void remoteQueriesAreBounded() throws Exception {
+        try (Tuning.Scope scope =
+                        production.with(HTTP_REMOTE_RESPONSES_BYTES, 1_000).install();
+                RealServer server = new RealServer(directory.resolve("remote"));
+                OpenDatabase device = deviceOf(server)) {
+            insert(device, "short", "text of the device");
+            await(() -> server.ask("v5", ASK, "{}").body().contains("text of the device"));
+            insert(device, "long", "x".repeat(2_000));
+            assertThat(server.ask("v5", ASK, "{}").body()).contains("\"code\"").doesNotContain("xxx");
+        }
+        try (TestServer server = new TestServer(directory, production.with(HTTP_RUNNING_REMOTE_QUERIES, 1));
+                RawConnection first = new RawConnection(server.endpoint.port())) {
+            first.send(POST.replace("store/execute", "sync/remote_execute")
+                    + "Content-Length: 9\r\nExpect: 100-continue\r\n\r\n");
+            assertThat(first.response()).startsWith("HTTP/1.1 100 ");
+            assertThat(server.send(server.request("/api/v5/sync/remote_execute").POST(BodyPublishers.ofString("{}")))
+                            .statusCode())
+                    .isEqualTo(503);
+        }
+    }
+}
