@@ -11,6 +11,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.live.LiveQuery;
+import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.query.LiveSelect;
@@ -84,7 +85,9 @@ public final class Database implements Writer {
                 config.ablation(),
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         store.limitMemory(env.memory().of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
-        this.statements = new StatementCache(() -> parameters.current().get(Catalogue.DQL_STATEMENT_CACHE_SIZE));
+        this.statements = new StatementCache(
+                () -> parameters.current().get(Catalogue.DQL_STATEMENT_CACHE_SIZE),
+                env.memory().of(MemoryUse.STATEMENT_CACHE));
         this.turn = new WriterTurn(env.clock());
         this.watch = new TransactionWatch(turn, env.clock(), env.timers(), parameters);
         this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher(), this::breakDown);
@@ -93,7 +96,8 @@ public final class Database implements Writer {
                 env.offload(),
                 store::published,
                 () -> settings().reading(),
-                () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL));
+                () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
+                env.memory().of(MemoryUse.OBSERVERS));
         this.showsEarly = config.ablation().has(Ablation.Switch.OBSEARLY);
         this.sendsEarly = config.ablation().has(Ablation.Switch.EARLYSEND);
         this.sync = new SyncEngine(
@@ -106,7 +110,12 @@ public final class Database implements Writer {
                 config.ablation());
         this.settings = StatementSettings.of(parameters.current(), sync.hintFields());
         this.observed = settings.reading();
-        this.requests = new Requests(config.identity().databaseId(), env.clock(), env.randomness(), parameters);
+        this.requests = new Requests(
+                config.identity().databaseId(),
+                env.clock(),
+                env.randomness(),
+                parameters,
+                env.memory().of(MemoryUse.REQUEST_HISTORY));
         sync.systemCollections().forEach(store::register);
         requests.systemCollections().forEach(store::register);
         store.register(statements.systemCollection());
@@ -179,6 +188,11 @@ public final class Database implements Writer {
 
     public String databaseId() {
         return config.identity().databaseId();
+    }
+
+    /** Any thread. What this database may keep in the heap. */
+    public MemoryAccounts memory() {
+        return env.memory();
     }
 
     /** Any thread. The system parameters. */

@@ -1,9 +1,11 @@
 package io.ibid.core.database;
 
 import io.ibid.core.database.requests.StatementUsage;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.Comparator;
@@ -12,26 +14,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Prepared statements by text and options. Any thread. When full it is emptied: programs use a few hundred statements with
+ * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs use a few hundred statements with
  * parameters, and one that builds a new text for every call gains nothing from a better rule.
  */
 final class StatementCache {
     private record Key(String text, StatementOptions options) {}
 
-    /** Longer texts are rarely repeated, and would let the cache hold gigabytes. */
-    private static final int TEXT_LENGTH_MAX = 16 * 1024;
-
     private final ConcurrentHashMap<Key, StatementUsage> statements = new ConcurrentHashMap<>();
     private final LongSupplier sizeMax;
+    private final MemoryAccount memory;
 
     /** @param sizeMax how many statements are kept, asked whenever one more comes */
-    StatementCache(LongSupplier sizeMax) {
+    StatementCache(LongSupplier sizeMax, MemoryAccount memory) {
+        this.memory = memory;
         this.sizeMax = sizeMax;
     }
 
     /** The statement, new or known, and how it was used so far. */
     StatementUsage prepare(String text, StatementOptions options) {
-        if (text.length() > TEXT_LENGTH_MAX) {
+        if (QueryThreshold.CACHED_STATEMENT_CHARS.isExceededBy(text.length())) {
             return new StatementUsage(Statement.prepare(text, options));
         }
         Key key = new Key(text, options);
@@ -41,13 +42,28 @@ final class StatementCache {
         }
         StatementUsage statement = new StatementUsage(Statement.prepare(text, options));
         long room = sizeMax.getAsLong();
-        if (statements.size() >= room) {
-            statements.clear();
+        long bytes = statement.statement().memoryBytes();
+        long bytesMax = memory.allowanceBytes();
+        if (bytes > bytesMax) {
+            return statement;
         }
-        if (room > 0) {
-            statements.put(key, statement);
+        if (statements.size() >= room || memory.usedBytes() + bytes > bytesMax) {
+            clear();
+        }
+        if (room > 0 && statements.putIfAbsent(key, statement) == null) {
+            memory.reserve(bytes);
         }
         return statement;
+    }
+
+    /** One by one, so that the account stays right while other threads add statements. */
+    private void clear() {
+        for (Key key : statements.keySet()) {
+            StatementUsage removed = statements.remove(key);
+            if (removed != null) {
+                memory.release(removed.statement().memoryBytes());
+            }
+        }
     }
 
     /** {@code system:shared_statements}. */

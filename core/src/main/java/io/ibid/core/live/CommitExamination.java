@@ -7,6 +7,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,12 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confinement: loop, but for {@link Slice#read}.
  */
 final class CommitExamination {
-    private static final long SLICE_BYTES = 4 << 20;
     /** Testing a document takes as long as running a query takes for so many: it is looked up twice, by its key. */
     private static final long SCANNED_PER_TEST = 4;
 
     private final LiveQueries queries;
-    private final Bounds bounds;
     private final long commit;
     private final Published before;
     private final Published after;
@@ -47,7 +46,6 @@ final class CommitExamination {
 
     CommitExamination(LiveQueries queries, Commit commit) {
         this.queries = queries;
-        this.bounds = queries.bounds();
         this.commit = commit.id();
         this.before = commit.before();
         this.after = commit.after();
@@ -110,7 +108,10 @@ final class CommitExamination {
     /** Examines documents here and now, as many as are good for the loop. False: there are more. */
     boolean examineHere() {
         int tests = 0;
-        for (int i = 0; i < bounds.documentsHere() && tests < bounds.testsMax(); i++) {
+        for (int i = 0;
+                !QueryThreshold.EXAMINED_INLINE_DOCUMENTS.isReachedBy(i)
+                        && !QueryThreshold.EXAMINED_TURN_TESTS.isReachedBy(tests);
+                i++) {
             more = touched.hasNext();
             if (!more) {
                 return true;
@@ -164,7 +165,7 @@ final class CommitExamination {
                 scanned += audience.size() * sourceAfter.count(collection);
             }
         }
-        return bounds.documentsMin() + scanned / SCANNED_PER_TEST;
+        return scanned / SCANNED_PER_TEST;
     }
 
     /** The slice that was being read is there. */
@@ -199,7 +200,7 @@ final class CommitExamination {
         /** Reads the documents. Any thread, while nobody else has the examination. */
         void read() {
             long bytes = 0;
-            for (int i = 0; i < bounds.sliceDocuments() && bytes < SLICE_BYTES && touched.hasNext(); i++) {
+            for (int i = 0; touched.hasNext() && !isFull(i, bytes); i++) {
                 DocumentKey key = touched.next().key();
                 documents++;
                 for (Typing typing : typings.getOrDefault(key.collection(), List.of())) {
@@ -212,17 +213,22 @@ final class CommitExamination {
             more = touched.hasNext();
         }
 
+        private static boolean isFull(int documents, long bytes) {
+            return QueryThreshold.EXAMINED_SLICE_DOCUMENTS.isReachedBy(documents)
+                    || QueryThreshold.EXAMINED_SLICE_BYTES.isReachedBy(bytes);
+        }
+
         /** Shows the documents to the queries, as many as are good for the loop. False: there are more. */
         boolean examine() {
             int tests = 0;
             while (next < images.size() && !skipped) {
-                if (tests > bounds.testsMax()) {
+                if (QueryThreshold.EXAMINED_TURN_TESTS.isExceededBy(tests)) {
                     return false;
                 }
                 Images image = images.get(next++);
                 tests += 1 + CommitExamination.this.examine(image.key, image.typing, image.before, image.after);
             }
-            if (documents > documentsMax) {
+            if (QueryThreshold.EXAMINED_EXCESS_DOCUMENTS.isExceededBy(documents - documentsMax)) {
                 skip();
             }
             return true;

@@ -2,10 +2,12 @@ package io.ibid.core.live;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,8 +24,7 @@ public final class LiveQueries {
     private final TreeMap<String, Audience> audiences = new TreeMap<>();
     private final Set<LiveQuery> ofSystemCollections = new LinkedHashSet<>();
     private final Deque<CommitExamination> examinations = new ArrayDeque<>();
-    private final KeptMemory memory;
-    private final Bounds bounds;
+    private final MemoryAccount memory;
     private final Timers timers;
     private final Offload offload;
     private final Loads loads;
@@ -39,27 +40,18 @@ public final class LiveQueries {
      * @param published gives the newest published snapshot, acquired
      * @param reading how documents are looked at; asked for each commit and each load
      * @param systemRefreshMs how often observers of {@code system:} collections are called, changed or not; asked each time
+     * @param memory what kept results and their loads draw on
      */
     public LiveQueries(
             Timers timers,
             Offload offload,
             Supplier<Published> published,
             Supplier<ReadSettings> reading,
-            LongSupplier systemRefreshMs) {
-        this(timers, offload, published, reading, systemRefreshMs, Bounds.STANDARD);
-    }
-
-    LiveQueries(
-            Timers timers,
-            Offload offload,
-            Supplier<Published> published,
-            Supplier<ReadSettings> reading,
             LongSupplier systemRefreshMs,
-            Bounds bounds) {
+            MemoryAccount memory) {
         this.timers = timers;
         this.offload = offload;
-        this.bounds = bounds;
-        this.memory = new KeptMemory(bounds);
+        this.memory = memory;
         this.loads = new Loads(this, offload, published);
         this.reading = reading;
         this.systemRefreshMs = systemRefreshMs;
@@ -109,7 +101,7 @@ public final class LiveQueries {
         }
         examination.keep();
         examinations.add(examination);
-        if (examinations.size() > bounds.waitingMax()) {
+        if (QueryThreshold.EXAMINED_WAITING_COMMITS.isExceededBy(examinations.size())) {
             giveUp();
         } else if (examinations.size() == 1) {
             examineBeside(examination);
@@ -225,11 +217,7 @@ public final class LiveQueries {
         return reading.get();
     }
 
-    Bounds bounds() {
-        return bounds;
-    }
-
-    KeptMemory memory() {
+    MemoryAccount memory() {
         return memory;
     }
 

@@ -5,6 +5,7 @@ import io.ibid.core.query.LiveReading;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.LiveTerm;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,8 +46,6 @@ public final class LiveQuery {
         /** The window is exhausted, and no other is loaded until the listener is ready. */
         PARKED
     }
-
-    private static final int LOADS_IN_VAIN_MAX = 3;
 
     private final LiveQueries queries;
     private final LiveSelect select;
@@ -129,6 +128,7 @@ public final class LiveQuery {
         if (!closed) {
             closed = true;
             dropWindow();
+            clearMissed();
             queries.remove(this);
         }
     }
@@ -159,8 +159,7 @@ public final class LiveQuery {
     void beginLoad(long commit) {
         mode = Mode.LOADING;
         since = commit;
-        missed.clear();
-        missedBytes = 0;
+        clearMissed();
         missedTooMuch = false;
     }
 
@@ -169,13 +168,13 @@ public final class LiveQuery {
         if (closed) {
             return;
         }
-        if (loaded == null || loadsInVain == LOADS_IN_VAIN_MAX) {
+        if (loaded == null || QueryThreshold.OBSERVER_FAILED_LOADS.isReachedBy(loadsInVain)) {
             run();
             tell();
             return;
         }
         missed.forEach((id, entry) -> change(loaded, id, entry));
-        missed.clear();
+        clearMissed();
         if (missedTooMuch || loaded.isExhausted()) {
             loadsInVain++;
             load();
@@ -237,14 +236,23 @@ public final class LiveQuery {
     }
 
     private void miss(DocumentId id, @Nullable Entry entry) {
-        missed.put(id, entry);
-        missedBytes += entry == null ? 0 : entry.bytes();
-        if (missed.size() > queries.bounds().missedMax()
-                || missedBytes > queries.bounds().queryBytesMax()) {
+        long bytes = entry == null ? 0 : entry.bytes();
+        if (missedTooMuch
+                || QueryThreshold.OBSERVER_MISSED_CHANGES.isReachedBy(missed.size())
+                || QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(missedBytes + bytes)
+                || !queries.memory().tryReserve(bytes)) {
             missedTooMuch = true;
-            missed.clear();
-            missedBytes = 0;
+            clearMissed();
+        } else {
+            missed.put(id, entry);
+            missedBytes += bytes;
         }
+    }
+
+    private void clearMissed() {
+        missed.clear();
+        queries.memory().release(missedBytes);
+        missedBytes = 0;
     }
 
     private void keep(DocumentId id, @Nullable Entry entry) {
@@ -293,21 +301,22 @@ public final class LiveQuery {
     /** Gives up keeping the result. */
     private void run() {
         dropWindow();
-        missed.clear();
+        clearMissed();
         mode = Mode.RUN;
     }
 
     private void dropWindow() {
-        queries.memory().changeShare(share, 0);
+        queries.memory().release(share);
         share = 0;
         window = null;
     }
 
     /** Accounts for the window; gives it up when it is too large. */
     private void checkShare(Window kept) {
-        boolean fits = queries.memory().changeShare(share, kept.bytes());
-        share = kept.bytes();
-        if (!fits) {
+        if (!QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(kept.bytes())
+                && queries.memory().tryReserve(kept.bytes() - share)) {
+            share = kept.bytes();
+        } else {
             run();
         }
     }

@@ -5,14 +5,13 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
 
 /** Loads windows off the loop, a few at a time, so that a thousand new observers leave room for other work there. Confinement: loop. */
 final class Loads {
-    private static final int RUNNING_MAX = 2;
-
     private final Deque<LiveQuery> waiting = new ArrayDeque<>();
     private final LiveQueries queries;
     private final Offload offload;
@@ -31,7 +30,7 @@ final class Loads {
     }
 
     private void startNext() {
-        while (running < RUNNING_MAX && !queries.isStopped()) {
+        while (!QueryThreshold.OBSERVER_CONCURRENT_LOADS.isReachedBy(running) && !queries.isStopped()) {
             LiveQuery query = waiting.poll();
             if (query == null) {
                 return;
@@ -49,21 +48,18 @@ final class Loads {
         Window[] loaded = new Window[1];
         LoadLimits limits = new LoadLimits(query);
         offload.run(
-                () -> loaded[0] =
-                        Window.load(query.select(), snapshot.source(queries.reading()), limits, queries.bounds()),
-                failure -> {
+                () -> loaded[0] = Window.load(query.select(), snapshot.source(queries.reading()), limits), failure -> {
                     snapshot.close();
                     running--;
-                    // A failed load is one that was not done: running the query tells its listener's log why.
+                    limits.releaseAll();
+                    // A failed load is one that was not done: running the query reports the cause.
                     query.loaded(failure == null ? loaded[0] : null);
                     startNext();
                 });
     }
 
-    /** Ends with the observer or the database; the window itself says when it is too large. */
+    /** Ends with the observer or the database, and draws on the memory of observers. */
     private final class LoadLimits implements Limits {
-        private static final long MEMORY_BYTES_MAX = 64 << 20;
-
         private final LiveQuery query;
         private long memoryBytes;
 
@@ -80,13 +76,24 @@ final class Loads {
 
         @Override
         public boolean reserve(long bytes) {
-            memoryBytes += bytes;
-            return memoryBytes <= MEMORY_BYTES_MAX;
+            boolean fits = queries.memory().tryReserve(bytes);
+            memoryBytes += fits ? bytes : 0;
+            return fits;
+        }
+
+        @Override
+        public long availableBytes() {
+            return queries.memory().freeBytes();
         }
 
         @Override
         public void release(long bytes) {
             memoryBytes -= bytes;
+            queries.memory().release(bytes);
+        }
+
+        void releaseAll() {
+            release(memoryBytes);
         }
 
         /** No query that is loaded reads the clock. */

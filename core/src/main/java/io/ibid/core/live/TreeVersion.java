@@ -1,5 +1,6 @@
 package io.ibid.core.live;
 
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * one of the two.
  */
 final class TreeVersion {
-    private static final int CHANGES_MAX = 64;
-    private static final long BYTES_MAX = 1 << 20;
-
     private final Comparator<Entry> order;
     private final List<Change> changes;
     private final int changesBehind;
@@ -64,7 +62,8 @@ final class TreeVersion {
 
     /** Whether the tree should be made now, though nobody looks. */
     boolean isFarBehind() {
-        return changesBehind > CHANGES_MAX || bytesBehind > BYTES_MAX;
+        return QueryThreshold.OBSERVER_DEFERRED_CHANGES.isExceededBy(changesBehind)
+                || QueryThreshold.OBSERVER_DEFERRED_BYTES.isExceededBy(bytesBehind);
     }
 
     EntryTree.@Nullable Node tree() {

@@ -7,6 +7,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,11 +49,15 @@ final class Window {
 
     private long bytes;
 
-    Window(LiveSelect select, Bounds bounds) {
+    private Window(LiveSelect select) {
         order = Entry.order(select);
         offset = select.offset();
         end = sum(offset, select.limit());
-        capacity = sum(end, Math.max(bounds.stockMin(), end));
+        capacity = sum(
+                end,
+                QueryThreshold.OBSERVER_SPARE_ROWS.isExceededBy(end)
+                        ? end
+                        : QueryThreshold.OBSERVER_SPARE_ROWS.value());
         whole = offset == 0 && end == Long.MAX_VALUE;
         version = new TreeVersion(null, order);
     }
@@ -62,13 +67,14 @@ final class Window {
     }
 
     /**
-     * Fills a window out of a snapshot. Blocks: not on the loop.
+     * Fills a window out of a snapshot. Blocks: not on the loop. The caller releases what is reserved from the limits.
      *
      * @return null when it would take more bytes than it may
      */
-    static @Nullable Window load(LiveSelect select, Source source, Limits limits, Bounds bounds) {
-        Window window = new Window(select, bounds);
+    static @Nullable Window load(LiveSelect select, Source source, Limits limits) {
+        Window window = new Window(select);
         LiveReading reading = select.reading();
+        long reservedBytes = 0;
         try (Result rows = select.load(sum(window.capacity, 1), source, limits)) {
             for (ResultRow row = rows.next(); row != null; row = rows.next()) {
                 Row document = row.document();
@@ -76,8 +82,12 @@ final class Window {
                     throw new AssertionError("a row that is no document");
                 }
                 window.put(Entry.of(document.documentId(), document, reading));
-                if (window.bytes > bounds.queryBytesMax()) {
-                    return null;
+                if (window.bytes > reservedBytes) {
+                    if (QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(window.bytes)
+                            || !limits.reserve(window.bytes - reservedBytes)) {
+                        return null;
+                    }
+                    reservedBytes = window.bytes;
                 }
             }
         }

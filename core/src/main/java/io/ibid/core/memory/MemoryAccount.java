@@ -68,6 +68,11 @@ public final class MemoryAccount {
         return budget.shareBytes(use);
     }
 
+    /** How much {@link #tryReserve} would grant now. */
+    public long freeBytes() {
+        return Math.max(0, budget.freeBytes(use));
+    }
+
     public long usedBytes() {
         long bytes = usedBytes.get();
         return bytes == CLOSED ? 0 : bytes;

@@ -90,8 +90,7 @@ public final class LiveReading {
 
     /** Roughly what keeping these takes. */
     public static long memoryBytes(List<Value> keys, ResultRow row) {
-        Row document = row.document();
-        long bytes = document == null ? Sizes.of(row.value()) : document.memoryBytes();
+        long bytes = row.memoryBytes();
         for (Value key : keys) {
             bytes += Sizes.of(key);
         }

@@ -111,6 +111,11 @@ public final class Statement {
                 .anyMatch(selection -> !selection.joins().isEmpty());
     }
 
+    /** Roughly what the statement takes in the heap with its plan. Both grow with the text; lists of short literals are densest. */
+    public long memoryBytes() {
+        return 2_048 + 48L * text.length();
+    }
+
     public String text() {
         return text;
     }
@@ -195,7 +200,7 @@ public final class Statement {
                             "A mutating DQL query was attempted using a read-only transaction.");
         }
         Scope scope = scope(arguments, limits);
-        Execution execution = execution(scope);
+        Execution execution = execution(arguments, scope);
         try {
             return switch (program) {
                 case Program.Select select -> execution.select(select, source);
@@ -209,9 +214,9 @@ public final class Statement {
         }
     }
 
-    private Execution execution(Scope scope) {
+    private Execution execution(Value.Struct arguments, Scope scope) {
         boolean profiled = kind == StatementKind.PROFILE || kind == StatementKind.PROFILED_MUTATION;
-        return new Execution(text, scope, kind, profiled ? new Profile(scope.limits, text) : null);
+        return new Execution(text, arguments, scope, kind, profiled ? new Profile(scope.limits, text) : null);
     }
 
     /** Runs a SELECT or a mutation inside a transaction. When it throws, what it wrote so far has to be undone by the caller. */
@@ -220,7 +225,7 @@ public final class Statement {
             return execute(target.source(), arguments, limits);
         }
         Scope scope = scope(arguments, limits);
-        Execution execution = execution(scope);
+        Execution execution = execution(arguments, scope);
         try {
             return switch (program) {
                 case Program.Insert insert -> execution.insert(insert, target);
@@ -239,7 +244,12 @@ public final class Statement {
         if (!(program instanceof Program.Advise advise)) {
             throw new AssertionError(kind + " advises nothing");
         }
-        return new Adviser(kind, scope(arguments, limits), source).advise(advise, schema);
+        Scope scope = scope(arguments, limits);
+        try {
+            return new Adviser(kind, scope, source).advise(advise, schema);
+        } finally {
+            scope.releaseMemory();
+        }
     }
 
     /** Runs SHOW or ALTER SYSTEM. */

@@ -39,7 +39,58 @@ public enum QueryThreshold implements Threshold {
     INDEX_SORT_KEY_BYTES(Range.tunable(128, 1, 8)),
 
     /** Beyond this size a sort or DISTINCT keeps ids instead of documents, even if the statement has memory to spare. */
-    SORT_DOCUMENT_BYTES(Range.tunable(64 << 20, 0, 2_000));
+    SORT_DOCUMENT_BYTES(Range.tunable(64 << 20, 0, 2_000)),
+
+    /** A statement with a longer text is not cached. */
+    CACHED_STATEMENT_CHARS(Range.limit(16 << 10)),
+
+    /** A request shows this much of its text, and no plan if the text is longer. */
+    REQUEST_TEXT_CHARS(Range.limit(4_096)),
+
+    /** A plan holds on to its arguments, so it is shown only while the request runs if they are larger. */
+    KEPT_PLAN_ARGUMENT_BYTES(Range.limit(4_096)),
+
+    /** An observer whose result is larger does not keep it, and runs its query after each change instead. */
+    OBSERVER_RESULT_BYTES(Range.tunable(8 << 20, 300, 8_000)),
+
+    /** An observer with a smaller LIMIT still keeps this many spare rows behind its result. */
+    OBSERVER_SPARE_ROWS(Range.tunable(64, 0, 7)),
+
+    /** So many observers of a database load their results at once; the others wait. */
+    OBSERVER_CONCURRENT_LOADS(Range.tunable(2, 1, 1)),
+
+    /** With more changes during a load, an observer loads again instead of applying them. */
+    OBSERVER_MISSED_CHANGES(Range.tunable(4_096, 1, 20)),
+
+    /** After this many outdated loads in a row, an observer stops keeping its result. */
+    OBSERVER_FAILED_LOADS(Range.tunable(3, 1, 2)),
+
+    /** A kept result with more changes that no listener has looked at is brought up to date at once. */
+    OBSERVER_DEFERRED_CHANGES(Range.tunable(64, 0, 4)),
+
+    /** Likewise when those changes are larger than this. */
+    OBSERVER_DEFERRED_BYTES(Range.tunable(1 << 20, 0, 2_000)),
+
+    /** Observers examine this many documents of a commit on the loop, and the rest off it. */
+    EXAMINED_INLINE_DOCUMENTS(Range.tunable(32, 1, 6)),
+
+    /** Observers read this many documents of a large commit at a time. */
+    EXAMINED_SLICE_DOCUMENTS(Range.tunable(256, 1, 8)),
+
+    /** A slice of a large commit ends with the document that brings it to this size. */
+    EXAMINED_SLICE_BYTES(Range.tunable(2 << 20, 1, 2_000)),
+
+    /** After this many tests of documents against observers the loop turns to other work. */
+    EXAMINED_TURN_TESTS(Range.tunable(2_048, 1, 16)),
+
+    /** Observers run their queries again when a commit has this many more documents than running them is worth. */
+    EXAMINED_EXCESS_DOCUMENTS(Range.tunable(1_024, 0, 8)),
+
+    /** When more commits wait to be examined, each with its snapshots, observers run their queries again instead. */
+    EXAMINED_WAITING_COMMITS(Range.tunable(256, 1, 6)),
+
+    /** An observer waits this long for memory that other work holds, and then reports that its query failed. */
+    OBSERVER_MEMORY_WAIT_MS(Range.limit(30_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -3,8 +3,12 @@ package io.ibid.core.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.SelectGenerator;
+import io.ibid.core.threshold.Tuning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Observers against running their queries: what is delivered is what the query answers at that commit, whole commits only and in order,
  * and when everything has settled each observer has been told the newest state.
  */
-class LiveOracleTest {
+public class LiveOracleTest {
     private static final int WORLDS = Boolean.getBoolean("ibid.long") ? 40_000 : 600;
 
     private static final List<String> VALUES = List.of(
@@ -33,38 +37,46 @@ class LiveOracleTest {
             "[1,2]",
             "{\"b\":1}");
 
-    /** Small bounds, so that everything happens that is rare in practice. */
-    private static Bounds bounds(Random random) {
-        return new Bounds(
-                random.nextInt(4) == 0 ? 6_000 : 8 << 20,
-                random.nextInt(4) == 0 ? 20_000 : 64 << 20,
-                random.nextInt(8),
-                1 + random.nextInt(6),
-                1 + random.nextInt(8),
-                1 + random.nextInt(16),
-                random.nextInt(60),
-                1 + random.nextInt(6),
-                1 + random.nextInt(20));
-    }
-
+    /** Small thresholds and at times a small heap, so that everything happens that is rare in practice. */
     @Test
     void an_observer_has_what_its_query_answers() {
         int deliveries = 0;
         int kept = 0;
         for (long seed = 0; seed < WORLDS; seed++) {
-            Random random = new Random(seed);
-            try (LiveWorld world = new LiveWorld(seed, bounds(random))) {
-                play(world, random);
-                for (LiveWorld.Watcher watcher : world.watchers) {
+            try (Tuning.Scope scope = Tuning.tiny(seed).install()) {
+                for (LiveWorld.Watcher watcher : run(seed)) {
                     deliveries += watcher.deliveries;
                     kept += watcher.kept;
                 }
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
             }
         }
         assertThat(deliveries).isGreaterThan(WORLDS * 20);
         assertThat(kept).isGreaterThan(deliveries / 4).isLessThan(deliveries);
+    }
+
+    /** Plays one world under the tuning that is installed. */
+    public static void check(long seed) {
+        assertThat(run(seed)).isNotEmpty();
+    }
+
+    private static List<LiveWorld.Watcher> run(long seed) {
+        Random random = new Random(seed);
+        MemoryAccount memory = memory(random.nextInt(4) == 0 ? 1 << 20 : 1 << 30);
+        // Leaves a small heap room for one sort and a few results.
+        long taken = random.nextInt(60_000);
+        memory.reserve(taken);
+        try (LiveWorld world = new LiveWorld(seed, memory)) {
+            play(world, random);
+            world.watchers.forEach(watcher -> watcher.query().close());
+            assertThat(memory.usedBytes()).as("memory of closed observers").isEqualTo(taken);
+            return world.watchers;
+        } catch (RuntimeException | AssertionError failure) {
+            throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
+        }
+    }
+
+    private static MemoryAccount memory(long heapBytes) {
+        return MemoryAccounts.ofHeap(heapBytes).of(MemoryUse.OBSERVERS);
     }
 
     private static void play(LiveWorld world, Random random) {
@@ -159,7 +171,7 @@ class LiveOracleTest {
 
     @Test
     void a_join_runs_again_only_when_a_document_changes_that_may_have_a_part_in_it() {
-        try (LiveWorld world = new LiveWorld(1, Bounds.STANDARD)) {
+        try (LiveWorld world = new LiveWorld(1, memory(1 << 30))) {
             LiveWorld.Watcher watcher = world.watch(
                     "SELECT l.n, r.n AS m FROM c l JOIN c r ON r._id = l.a AND r.b = 1 WHERE l.color = 'x'");
             world.settle();

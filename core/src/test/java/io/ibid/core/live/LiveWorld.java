@@ -6,6 +6,7 @@ import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
@@ -52,12 +53,12 @@ final class LiveWorld implements AutoCloseable {
     /** How often the store was asked for a snapshot: once a load. */
     int loads;
 
-    LiveWorld(long seed, Bounds bounds) {
+    LiveWorld(long seed, MemoryAccount memory) {
         random = new Random(seed);
         byte[] key = new byte[StoreIdentity.KEY_LENGTH];
         key[0] = 2;
         store = Store.open(storage, new StoreIdentity("test", key), clock(), randomness(), Ablation.NONE);
-        live = new LiveQueries(this::after, offload(), this::published, () -> ReadSettings.SHOWN, () -> 500, bounds);
+        live = new LiveQueries(this::after, offload(), this::published, () -> ReadSettings.SHOWN, () -> 500, memory);
         remember();
     }
 

@@ -1,15 +1,22 @@
 package io.ibid.peer.runtime;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQuery;
 import io.ibid.core.live.LiveResult;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.statement.MemoryContention;
 import io.ibid.peer.runtime.thread.Loop;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -19,6 +26,11 @@ import org.slf4j.Logger;
  */
 public final class Observer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Observer.class);
+
+    /** Observers that found the memory taken try again one at a time, so that they do not keep crowding each other out. */
+    private static final ReentrantLock RETRYING = new ReentrantLock(true);
+
+    private static final long RETRY_DELAY_MS = 200;
 
     /** Gets results, on a thread of its own. */
     @FunctionalInterface
@@ -37,14 +49,20 @@ public final class Observer implements AutoCloseable {
         Execution run();
     }
 
+    private final String text;
     private final Evaluation evaluation;
+    private final MemoryAccount results;
     private final Listener listener;
     private final Loop loop;
     private final Executor threads;
     private @Nullable LiveQuery query;
     private volatile boolean closed;
 
-    Observer(Evaluation evaluation, Listener listener, Loop loop, Executor threads) {
+    /** @param results accounts for the rows of a query that was run, while the listener has them */
+    Observer(
+            String text, Evaluation evaluation, MemoryAccount results, Listener listener, Loop loop, Executor threads) {
+        this.text = text;
+        this.results = results;
         this.evaluation = evaluation;
         this.listener = listener;
         this.loop = loop;
@@ -81,27 +99,88 @@ public final class Observer implements AutoCloseable {
                 query.ready();
             }
         };
+        if (closed) {
+            return;
+        }
+        Delivery delivery;
         try {
+            delivery = fetch(query);
+        } catch (RuntimeException | Error e) {
             if (!closed) {
-                LiveResult kept = query.begin();
-                listener.changed(kept == null ? run() : delivered(kept.rows(), List.of(), kept.commitId()), next);
-            }
-        } catch (Throwable e) { // the application's code; its handler sees it, and the observer lives on
-            LOG.error("An observer's listener failed", e);
-            Thread thread = Thread.currentThread();
-            Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
-            if (handler != null) {
-                handler.uncaughtException(thread, e);
+                LOG.error("An observer's query failed, and runs again after the next change: {}", text, e);
+                report(e);
             }
             next.run();
+            return;
+        }
+        try {
+            listener.changed(delivery.result(), next);
+        } catch (Throwable e) { // the application's code; its handler sees it, and the observer lives on
+            LOG.error("An observer's listener failed", e);
+            report(e);
+            next.run();
+        } finally {
+            results.release(delivery.reservedBytes());
+        }
+    }
+
+    private static void report(Throwable failure) {
+        Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+        if (handler != null) {
+            handler.uncaughtException(Thread.currentThread(), failure);
+        }
+    }
+
+    private record Delivery(Execution result, long reservedBytes) {}
+
+    private Delivery fetch(LiveQuery query) {
+        LiveResult kept = query.begin();
+        if (kept != null) {
+            return new Delivery(delivered(kept.rows(), List.of(), kept.commitId()), 0);
+        }
+        try {
+            return run();
+        } catch (IbidException e) {
+            if (!MemoryContention.caused(e)) {
+                throw e;
+            }
+            return retry();
+        }
+    }
+
+    /** Nobody calls an observer again until the data changes, so it waits for memory that other work holds. */
+    private Delivery retry() {
+        RETRYING.lock();
+        try {
+            long start = System.nanoTime();
+            while (true) {
+                try {
+                    return run();
+                } catch (IbidException e) {
+                    long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                    if (closed
+                            || !MemoryContention.caused(e)
+                            || QueryThreshold.OBSERVER_MEMORY_WAIT_MS.isReachedBy(waitedMs)) {
+                        throw e;
+                    }
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_DELAY_MS));
+            }
+        } finally {
+            RETRYING.unlock();
         }
     }
 
     /** Reads everything, so that the snapshot is held for as long as that takes and not for as long as the listener does. */
-    private Execution run() {
+    private Delivery run() {
         try (Execution execution = evaluation.run()) {
             List<ResultRow> rows = execution.rest();
-            return delivered(rows, execution.warnings(), execution.commitId());
+            long bytes = 0;
+            for (ResultRow row : rows) {
+                bytes += row.memoryBytes();
+            }
+            results.reserve(bytes);
+            return new Delivery(delivered(rows, execution.warnings(), execution.commitId()), bytes);
         }
     }
 

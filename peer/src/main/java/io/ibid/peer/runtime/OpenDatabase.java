@@ -5,6 +5,7 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.SubscriptionQuery;
@@ -215,8 +216,13 @@ public final class OpenDatabase implements AutoCloseable {
             // A join that no index serves is refused here, and not where nobody hears of it.
             statements.read(observed, arguments, how).close();
         }
-        Observer observer =
-                new Observer(() -> statements.read(observed, arguments, how), listener, loop, threads.observers());
+        Observer observer = new Observer(
+                text,
+                () -> statements.read(observed, arguments, how),
+                database.memory().of(MemoryUse.RESULTS),
+                listener,
+                loop,
+                threads.observers());
         loop.execute(() -> observer.watch(database.observe(select, observer.news())));
         return observer;
     }

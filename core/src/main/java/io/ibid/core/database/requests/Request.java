@@ -1,6 +1,7 @@
 package io.ibid.core.database.requests;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One execution of one statement, from its text to its last row. Written by the thread that runs it, read by any. */
 public final class Request {
-    private static final int TEXT_LENGTH_MAX = 4096;
+    /** A request, its node in the history, and the counters of its plan. */
+    private static final int OVERHEAD_BYTES = 512;
 
     private final Requests requests;
     private final long number;
@@ -24,14 +26,18 @@ public final class Request {
     private volatile @Nullable Supplier<Value.Struct> plan;
     private final AtomicLong rows = new AtomicLong();
     private volatile long endNs;
-    private volatile @Nullable Throwable failure;
+    private volatile @Nullable String errorCode;
     private volatile @Nullable String qualifier;
     private boolean told;
+    /** What the plan holds on to, if it is kept after the end; 0 if it is not. */
+    private long keptPlanBytes;
 
     Request(Requests requests, long number, String text, String requestType, long startMs, long startNs) {
         this.requests = requests;
         this.number = number;
-        this.text = text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…";
+        this.text = QueryThreshold.REQUEST_TEXT_CHARS.isExceededBy(text.length())
+                ? text.substring(0, QueryThreshold.REQUEST_TEXT_CHARS.intValue()) + "…"
+                : text;
         this.requestType = requestType;
         this.startMs = startMs;
         this.startNs = startNs;
@@ -77,21 +83,24 @@ public final class Request {
      *
      * @param shownPlan may be called at any later time
      * @param chosenInNs how long choosing it took
+     * @param argumentBytes the size of the arguments that the plan may hold on to
      */
-    public void planned(Supplier<Value.Struct> shownPlan, long chosenInNs) {
+    public void planned(Supplier<Value.Struct> shownPlan, long chosenInNs, long argumentBytes) {
         planNs = chosenInNs;
-        if (text.length() <= TEXT_LENGTH_MAX) {
-            plan = shownPlan;
-            StatementUsage counted = usage;
-            if (counted != null) {
-                counted.planned(shownPlan);
-            }
+        if (QueryThreshold.REQUEST_TEXT_CHARS.isExceededBy(text.length())) {
+            return;
+        }
+        plan = shownPlan;
+        StatementUsage counted = usage;
+        if (counted != null && !QueryThreshold.KEPT_PLAN_ARGUMENT_BYTES.isExceededBy(argumentBytes)) {
+            counted.planned(shownPlan);
+            keptPlanBytes = counted.statement().memoryBytes() + argumentBytes;
         }
     }
 
-    /** One more row was answered. */
-    public void row() {
-        rows.lazySet(rows.get() + 1);
+    /** So many more rows were answered. */
+    public void answered(int count) {
+        rows.lazySet(rows.get() + count);
     }
 
     /** Now and then while it runs: tells the log once when it takes long. */
@@ -108,17 +117,28 @@ public final class Request {
         if (endNs != 0) {
             return;
         }
-        failure = cause;
+        errorCode = cause == null
+                ? null
+                : cause instanceof IbidException error ? error.code().text() : "internal";
         endNs = requests.nanoTime();
         long elapsedNs = endNs - startNs;
         StatementUsage counted = usage;
         if (counted != null) {
             counted.used(elapsedNs, startMs);
         }
+        usage = null; // the history must not keep statements alive that it does not account for
+        if (keptPlanBytes == 0) {
+            plan = null;
+        }
         qualifier = requests.ended(this, elapsedNs, cause != null);
         if (told || requests.isSlow(elapsedNs)) {
             requests.tellSlow(this, elapsedNs, true);
         }
+    }
+
+    /** Roughly what it takes in the history. Constant once it has ended. */
+    long memoryBytes() {
+        return OVERHEAD_BYTES + 2L * text.length() + keptPlanBytes;
     }
 
     /** How it is shown; members that are zero are left out. */
@@ -140,7 +160,7 @@ public final class Request {
                 .put("featureFlags", Value.of("0x0"))
                 .put("queryType", Value.of(queryType))
                 .put("requestType", Value.of(requestType))
-                .put("state", Value.of(!ended ? "executing" : failure == null ? "completed" : "failed"))
+                .put("state", Value.of(!ended ? "executing" : errorCode == null ? "completed" : "failed"))
                 .put("text", Value.of(text))
                 .put("times", times.build());
         Supplier<Value.Struct> shownPlan = plan;
@@ -150,13 +170,9 @@ public final class Request {
         if (rows.get() > 0) {
             row.put("resultCount", Value.of(rows.get()));
         }
-        if (failure != null) {
-            row.put(
-                    "error",
-                    Value.of(
-                            failure instanceof IbidException error
-                                    ? error.code().text()
-                                    : "internal"));
+        String error = errorCode;
+        if (error != null) {
+            row.put("error", Value.of(error));
         }
         if (qualifier != null) {
             row.put("~qualifier", Value.of(qualifier));

@@ -3,6 +3,7 @@ package io.ibid.core.database.requests;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.read.SystemCollection;
@@ -27,6 +28,7 @@ public final class Requests {
     private final String databaseId;
     private final Clock clock;
     private final Parameters parameters;
+    private final MemoryAccount memory;
     private final long idHigh;
     private final long idLow;
     private final AtomicLong begun = new AtomicLong();
@@ -36,7 +38,9 @@ public final class Requests {
     private final ConcurrentSkipListMap<Long, Request> history = new ConcurrentSkipListMap<>();
     private final AtomicLong kept = new AtomicLong();
 
-    public Requests(String databaseId, Clock clock, Randomness randomness, Parameters parameters) {
+    public Requests(
+            String databaseId, Clock clock, Randomness randomness, Parameters parameters, MemoryAccount memory) {
+        this.memory = memory;
         this.databaseId = databaseId;
         this.clock = clock;
         this.parameters = parameters;
@@ -102,14 +106,33 @@ public final class Requests {
                 .get(Catalogue.DQL_REQUEST_HISTORY_QUALIFIERS)
                 .qualifier(TimeUnit.NANOSECONDS.toMillis(elapsedNs), isFailed);
         if (qualifier != null) {
-            history.put(request.number(), request);
-            kept.incrementAndGet();
-            long room = parameters.current().get(Catalogue.DQL_REQUEST_HISTORY_SIZE);
-            while (kept.get() > room && history.pollFirstEntry() != null) {
-                kept.decrementAndGet();
-            }
+            keep(request);
         }
         return qualifier;
+    }
+
+    /** Adds a request to the history, and removes the oldest ones while it is too long or too large. */
+    private void keep(Request request) {
+        history.put(request.number(), request);
+        kept.incrementAndGet();
+        memory.reserve(request.memoryBytes());
+        long room = parameters.current().get(Catalogue.DQL_REQUEST_HISTORY_SIZE);
+        while (kept.get() > room || memory.usedBytes() > memory.allowanceBytes()) {
+            Map.Entry<Long, Request> oldest = history.firstEntry();
+            if (oldest == null) {
+                return;
+            }
+            remove(oldest.getKey());
+        }
+    }
+
+    private boolean remove(Long number) {
+        Request removed = history.remove(number);
+        if (removed != null) {
+            kept.decrementAndGet();
+            memory.release(removed.memoryBytes());
+        }
+        return removed != null;
     }
 
     boolean isSlow(long elapsedNs) {
@@ -159,9 +182,7 @@ public final class Requests {
         public boolean delete(DocumentId id) {
             for (Map.Entry<Long, Request> entry : history.entrySet()) {
                 if (id.value().equals(Value.of(entry.getValue().id()))) {
-                    boolean removed = history.remove(entry.getKey()) != null;
-                    kept.addAndGet(removed ? -1 : 0);
-                    return removed;
+                    return remove(entry.getKey());
                 }
             }
             return false;

@@ -15,6 +15,12 @@ public interface ResultRow {
     @Nullable
     Row document();
 
+    /** Roughly what keeping this row costs in heap bytes. */
+    default long memoryBytes() {
+        Row document = document();
+        return document == null ? Sizes.of(value()) : document.memoryBytes();
+    }
+
     /** What tells the row from others, also in another result of the query; MISSING when only its content does. */
     default Value identity() {
         Row document = document();

@@ -9,12 +9,35 @@ public final class Sizes {
     /** More than any statement may have. A value can hold another one many times, and that one a third: nobody shall count to the end then. */
     private static final long ENOUGH = 4L << 30;
 
+    private static final int SHORT_CHARS = 64;
+
+    /** The size of a region of the G1 collector in a small heap. */
+    private static final int REGION_BYTES = 1 << 20;
+
     private Sizes() {}
+
+    /** What an array of so many bytes occupies: from half a region on, the garbage collector gives it whole regions. */
+    public static long ofArray(long bytes) {
+        return bytes < REGION_BYTES / 2 ? bytes : Math.ceilDiv(bytes + OBJECT, REGION_BYTES) * REGION_BYTES;
+    }
+
+    /** One character beyond Latin-1 makes the JVM keep two bytes for each. Short strings are not worth the look. */
+    private static long bytesOf(String text) {
+        if (text.length() <= SHORT_CHARS) {
+            return text.length();
+        }
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return 2L * text.length();
+            }
+        }
+        return text.length();
+    }
 
     public static long of(Value value) {
         return switch (value) {
-            case Value.Text text -> 2 * OBJECT + text.value().length();
-            case Value.Binary binary -> OBJECT + binary.bytes().length;
+            case Value.Text text -> 2 * OBJECT + ofArray(bytesOf(text.value()));
+            case Value.Binary binary -> OBJECT + ofArray(binary.bytes().length);
             case Value.Array array -> {
                 long size = 2 * OBJECT;
                 for (int i = 0; i < array.elements().size() && size < ENOUGH; i++) {

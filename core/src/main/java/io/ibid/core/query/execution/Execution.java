@@ -43,6 +43,7 @@ public final class Execution {
     private static final int EXPECTED = 16;
 
     private final String text;
+    private final Value.Struct arguments;
     private final Scope scope;
     private final StatementKind kind;
     private final @Nullable Profile profile;
@@ -53,8 +54,9 @@ public final class Execution {
     /**
      * @param profile null: none is asked for
      */
-    public Execution(String text, Scope scope, StatementKind kind, @Nullable Profile profile) {
+    public Execution(String text, Value.Struct arguments, Scope scope, StatementKind kind, @Nullable Profile profile) {
         this.text = text;
+        this.arguments = arguments;
         this.scope = scope;
         this.kind = kind;
         this.profile = profile;
@@ -84,7 +86,9 @@ public final class Execution {
     private void tellPlan(Program program, @Nullable Plan chosen) {
         PlanStats stats = profiler.stats();
         scope.limits.planned(
-                () -> Operator.sequence(new ProgramText(null, null, chosen, stats).operators(program)), planNs);
+                () -> Operator.sequence(new ProgramText(null, null, chosen, stats).operators(program)),
+                planNs,
+                chosen == null ? 0 : Sizes.of(arguments));
     }
 
     /** The row that tells what the execution took; null when nobody asks. */
@@ -384,7 +388,7 @@ public final class Execution {
         return failure instanceof IbidException error
                         && error.code() == ErrorCode.QUERY_EVALUATION
                         && !(failure instanceof QueryException)
-                ? QueryException.unplaced(ErrorCode.QUERY_EVALUATION, bareText(error))
+                ? QueryException.unplaced(ErrorCode.QUERY_EVALUATION, bareText(error), error)
                 : failure;
     }
 }

@@ -19,7 +19,11 @@ public interface Result extends AutoCloseable {
     @Nullable
     ResultRow next();
 
-    /** The rows that are left. */
+    /**
+     * The rows that are left.
+     *
+     * @throws io.ibid.core.error.IbidException {@code query/evaluation} when they do not fit into memory together
+     */
     List<ResultRow> rest();
 
     /** The ids that a mutation wrote, in order; empty for anything else. */

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The answers of a SELECT, made while they are asked for. */
 final class SelectResult implements Result {
+    /** Collected rows are accounted for in steps, so that a small result never touches the shared budget. */
+    private static final int STEP_BYTES = 64 << 10;
+
+    /** The list's reference to a row, and the item that the SDK wraps it in. */
+    private static final int ROW_OVERHEAD_BYTES = 48;
+
     private final Cursor cursor;
     private final StatementKind kind;
     private final Scope scope;
@@ -65,10 +71,21 @@ final class SelectResult implements Result {
     @Override
     public List<ResultRow> rest() {
         List<ResultRow> rows = new ArrayList<>();
-        for (ResultRow row = next(); row != null; row = next()) {
-            rows.add(row);
+        long unreservedBytes = 0;
+        try {
+            for (ResultRow row = next(); row != null; row = next()) {
+                rows.add(row);
+                unreservedBytes += ROW_OVERHEAD_BYTES + row.memoryBytes();
+                if (unreservedBytes >= STEP_BYTES) {
+                    scope.limits.reserveResult(unreservedBytes);
+                    unreservedBytes = 0;
+                }
+            }
+            return rows;
+        } finally {
+            close();
+            scope.limits.releaseResult();
         }
-        return rows;
     }
 
     @Override

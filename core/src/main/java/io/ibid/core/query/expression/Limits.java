@@ -26,6 +26,16 @@ public interface Limits {
     /** Gives back what {@link #reserve} took. */
     void release(long bytes);
 
+    /**
+     * Takes memory for a result that is collected for a caller who wants all rows at once.
+     *
+     * @throws io.ibid.core.error.IbidException naming the limit, when the result does not fit
+     */
+    default void reserveResult(long bytes) {}
+
+    /** The collected rows are the caller's now, or dropped: gives back all that {@link #reserveResult} took. */
+    default void releaseResult() {}
+
     /** What {@code clock()} answers: milliseconds since 1970, the same during one execution. */
     long nowMs();
 
@@ -39,8 +49,9 @@ public interface Limits {
      *
      * @param plan makes the tree that EXPLAIN shows, without estimates; may be called later, by any thread
      * @param planNs how long choosing it took
+     * @param argumentBytes the size of the arguments that the plan may hold on to
      */
-    default void planned(Supplier<Value.Struct> plan, long planNs) {}
+    default void planned(Supplier<Value.Struct> plan, long planNs, long argumentBytes) {}
 
     /** Where the statement comes from, for profiles. */
     default Origin origin() {

@@ -36,6 +36,11 @@ public final class Memory {
 
     public void shrink(long bytes) {
         usedBytes -= bytes;
+        if (reservedBytes - usedBytes > 2 * STEP_BYTES) { // a sort that drains makes room for its result
+            long spare = reservedBytes - usedBytes - STEP_BYTES;
+            limits.release(spare);
+            reservedBytes -= spare;
+        }
     }
 
     void releaseAll() {

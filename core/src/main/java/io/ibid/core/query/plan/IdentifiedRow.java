@@ -2,6 +2,7 @@ package io.ibid.core.query.plan;
 
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ record IdentifiedRow(ResultRow row, Value.Struct identity) implements ResultRow 
     @Override
     public void appendJson(StringBuilder out) {
         Json.append(out, value());
+    }
+
+    @Override
+    public long memoryBytes() {
+        return row.memoryBytes() + Sizes.of(identity);
     }
 
     @Override

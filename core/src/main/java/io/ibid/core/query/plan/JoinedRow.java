@@ -2,6 +2,7 @@ package io.ibid.core.query.plan;
 
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,15 @@ final class JoinedRow implements ResultRow {
             }
         }
         out.append(separator == '{' ? "{}" : "}");
+    }
+
+    @Override
+    public long memoryBytes() {
+        long bytes = 2 * Sizes.OBJECT;
+        for (Row document : documents) {
+            bytes += document == null ? 0 : document.memoryBytes();
+        }
+        return bytes;
     }
 
     /** It is made of several. */

@@ -53,7 +53,11 @@ public final class QueryException extends IbidException {
 
     /** An error whose place in the statement is not known. */
     public static QueryException unplaced(ErrorCode code, String text) {
-        return new QueryException(code, text, null, prefixed(code, text), null);
+        return unplaced(code, text, null);
+    }
+
+    public static QueryException unplaced(ErrorCode code, String text, @Nullable Throwable cause) {
+        return new QueryException(code, text, null, prefixed(code, text), cause);
     }
 
     /** What is wrong, without prefix and place. */

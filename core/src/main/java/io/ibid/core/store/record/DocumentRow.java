@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.value.DocumentId;
@@ -199,6 +200,6 @@ public class DocumentRow implements Row {
 
     @Override
     public int memoryBytes() {
-        return OVERHEAD_BYTES + record.sizeBytes();
+        return OVERHEAD_BYTES + (int) Sizes.ofArray(record.sizeBytes());
     }
 }

@@ -6,7 +6,6 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,7 @@ public final class Execution implements AutoCloseable {
             if (row == null) {
                 request.end(null);
             } else {
-                request.row();
+                request.answered(1);
             }
             return row;
         } catch (Throwable e) {
@@ -65,11 +64,15 @@ public final class Execution implements AutoCloseable {
         if (request == null) {
             return result.rest();
         }
-        List<ResultRow> rows = new ArrayList<>();
-        for (ResultRow row = next(); row != null; row = next()) {
-            rows.add(row);
+        try {
+            List<ResultRow> rows = result.rest();
+            request.answered(rows.size());
+            request.end(null);
+            return rows;
+        } catch (Throwable e) {
+            request.end(e);
+            throw e;
         }
-        return rows;
     }
 
     /** The ids that a mutation wrote. */

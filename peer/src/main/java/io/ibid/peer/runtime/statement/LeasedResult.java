@@ -5,7 +5,6 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +35,11 @@ final class LeasedResult implements Result {
 
     @Override
     public List<ResultRow> rest() {
-        List<ResultRow> rest = new ArrayList<>();
-        for (ResultRow row = next(); row != null; row = next()) {
-            rest.add(row);
+        try {
+            return rows.rest();
+        } finally {
+            end();
         }
-        return rest;
     }
 
     @Override

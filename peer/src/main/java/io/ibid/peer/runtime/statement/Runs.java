@@ -8,7 +8,6 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
-import io.ibid.peer.runtime.thread.MemoryPool;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class Runs {
     private final Database database;
     private final Rights rights;
-    private final MemoryPool memory;
+    private final StatementMemory memory;
 
     Runs(Database database, Rights rights) {
         this.database = database;
         this.rights = rights;
-        this.memory = new MemoryPool(() -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)));
+        this.memory = new StatementMemory(
+                database.memory(), () -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)));
     }
 
     StatementOptions options(ExecuteOptions how) {
@@ -48,7 +48,7 @@ final class Runs {
 
     /** What the running statements have taken together, bytes. */
     long memoryBytes() {
-        return memory.reservedBytes();
+        return memory.usedBytes();
     }
 
     /** @param request told of time that passes; null: nobody is */

@@ -5,7 +5,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.thread.MemoryPool;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +18,12 @@ final class StatementLimits implements Limits {
     private final long startedNs = System.nanoTime();
     private final long timeoutMs;
     private final long memoryBytesMax;
-    private final MemoryPool pool;
+    private final StatementMemory pool;
     private final BooleanSupplier cancelled;
     private final Supplier<Origin> origin;
     private final @Nullable Request request;
     private long reserved;
+    private long resultBytes;
     private int checks;
 
     /**
@@ -36,7 +36,7 @@ final class StatementLimits implements Limits {
     StatementLimits(
             long timeoutMs,
             long memoryBytesMax,
-            MemoryPool pool,
+            StatementMemory pool,
             BooleanSupplier cancelled,
             Supplier<Origin> origin,
             @Nullable Request request) {
@@ -69,12 +69,7 @@ final class StatementLimits implements Limits {
         if (reserved + bytes > memoryBytesMax) {
             return false;
         }
-        if (!pool.reserve(bytes)) {
-            throw new IbidException(
-                    ErrorCode.QUERY_EVALUATION,
-                    "The statements that run now need more memory than they may use together; try again, or raise"
-                            + " dql_total_memory_mb");
-        }
+        pool.reserve(bytes, reserved);
         reserved += bytes;
         return true;
     }
@@ -83,6 +78,25 @@ final class StatementLimits implements Limits {
     public void release(long bytes) {
         reserved -= bytes;
         pool.release(bytes);
+    }
+
+    @Override
+    public long availableBytes() {
+        return Math.min(memoryBytesMax - reserved, pool.availableBytes());
+    }
+
+    @Override
+    public void reserveResult(long bytes) {
+        pool.reserveResult(bytes, resultBytes);
+        resultBytes += bytes;
+    }
+
+    @Override
+    public void releaseResult() {
+        if (resultBytes > 0) {
+            pool.releaseResult(resultBytes);
+            resultBytes = 0;
+        }
     }
 
     @Override
@@ -96,9 +110,9 @@ final class StatementLimits implements Limits {
     }
 
     @Override
-    public void planned(Supplier<Value.Struct> plan, long planNs) {
+    public void planned(Supplier<Value.Struct> plan, long planNs, long argumentBytes) {
         if (request != null) {
-            request.planned(plan, planNs);
+            request.planned(plan, planNs, argumentBytes);
         }
     }
 

@@ -1,0 +1,89 @@
+package io.ibid.peer.runtime.statement;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory that the running statements of a database share. It follows the heap unless {@code dql_total_memory_mb} is set: the
+ * setting replaces the heap's share for working memory, and raises the share for results if it is larger. Any thread.
+ */
+final class StatementMemory {
+    private final MemoryAccount work;
+    private final MemoryAccount results;
+    private final LongSupplier configuredBytes;
+
+    /** @param configuredBytes {@code dql_total_memory_mb}, asked at each reservation */
+    StatementMemory(MemoryAccounts accounts, LongSupplier configuredBytes) {
+        this.work = accounts.of(MemoryUse.STATEMENTS);
+        this.results = accounts.of(MemoryUse.RESULTS);
+        this.configuredBytes = configuredBytes;
+    }
+
+    /**
+     * Reserves working memory, for sorts and the like.
+     *
+     * @param heldBytes what the statement has reserved so far
+     */
+    void reserve(long bytes, long heldBytes) {
+        long configured = configuredBytes.getAsLong();
+        if (configured == 0 ? work.tryReserve(bytes) : reserveUpTo(work, bytes, configured)) {
+            return;
+        }
+        long limit = configured == 0 ? work.shareBytes() : configured;
+        throw refusal(
+                "The statements that run now need more memory than they may use together (" + (limit >> 20) + " MiB)",
+                heldBytes + bytes > limit,
+                "narrow the WHERE clause or add a LIMIT");
+    }
+
+    void release(long bytes) {
+        work.release(bytes);
+    }
+
+    long availableBytes() {
+        long configured = configuredBytes.getAsLong();
+        return configured == 0 ? work.freeBytes() : Math.max(0, configured - work.usedBytes());
+    }
+
+    /** @param heldBytes what the result has reserved so far */
+    void reserveResult(long bytes, long heldBytes) {
+        long limit = Math.max(configuredBytes.getAsLong(), results.shareBytes());
+        if (limit == results.shareBytes() ? results.tryReserve(bytes) : reserveUpTo(results, bytes, limit)) {
+            return;
+        }
+        throw refusal(
+                "The result needs more memory than the results of all statements may use together (" + (limit >> 20)
+                        + " MiB)",
+                heldBytes + bytes > limit,
+                "select fewer fields or read it in pages with LIMIT");
+    }
+
+    void releaseResult(long bytes) {
+        results.release(bytes);
+    }
+
+    /** What the running statements hold now, without their results. */
+    long usedBytes() {
+        return work.usedBytes();
+    }
+
+    private static boolean reserveUpTo(MemoryAccount account, long bytes, long limit) {
+        account.reserve(bytes);
+        if (account.usedBytes() > limit) {
+            account.release(bytes);
+            return false;
+        }
+        return true;
+    }
+
+    private static IbidException refusal(String cause, boolean isTooLargeAlone, String remedy) {
+        String raise = ", or raise the heap (-Xmx) or dql_total_memory_mb";
+        return isTooLargeAlone
+                ? new IbidException(ErrorCode.QUERY_EVALUATION, cause + "; " + remedy + raise)
+                : new MemoryContention(cause + "; try again, " + remedy + raise);
+    }
+}

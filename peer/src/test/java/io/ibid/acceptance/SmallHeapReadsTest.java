@@ -1,0 +1,55 @@
+package io.ibid.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** In a heap of 64 MiB, reads succeed where the answer is small and are refused by name where it is not. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class SmallHeapReadsTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    @Tag("slow")
+    void observers_of_large_documents() throws Exception {
+        assertThat(run("observers")).contains("An observer's query failed").doesNotContain("listener failed");
+    }
+
+    @Test
+    @Tag("slow")
+    void sorts_and_results_of_large_documents() throws Exception {
+        run("sorts");
+    }
+
+    @Test
+    @Tag("long")
+    void many_statements_with_long_texts_or_large_arguments() throws Exception {
+        run("statements");
+    }
+
+    private String run(String scenario) throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-XX:+UseG1GC",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SmallHeapReads.class.getName(),
+                        scenario,
+                        directory.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
