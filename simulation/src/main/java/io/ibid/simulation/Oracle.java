@@ -84,6 +84,7 @@ final class Oracle {
                 continue;
             }
             switch (document) {
+                case Change.Release release -> throw new AssertionError("no transaction releases " + release.key());
                 case Change.Evict evict -> {
                     claims.evicted(evict.key());
                     shown(peer).evicted.add(evict.key());

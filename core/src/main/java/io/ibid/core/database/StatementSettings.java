@@ -4,6 +4,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.decision.HintFields;
+import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.FieldType;
@@ -35,7 +36,8 @@ public record StatementSettings(
                 reading,
                 values.get(Catalogue.DOCUMENT_SIZE_SOFT_LIMIT_BYTES),
                 values.get(Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES),
-                hintFields);
+                hintFields,
+                Retention.NONE);
         return new StatementSettings(values, options, reading, writing);
     }
 

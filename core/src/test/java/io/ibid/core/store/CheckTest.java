@@ -25,6 +25,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RecordFlags;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -145,8 +146,8 @@ class CheckTest {
     void a_sound_store_has_no_findings() {
         assertThat(check(reopened())).isEmpty();
         for (byte table : Keys.TABLES) {
-            if (table == Keys.PARTS) {
-                continue; // filled only while a change is under way
+            if (table == Keys.PARTS || table == RetainedKeys.TABLE) {
+                continue; // filled only while a change or an eviction is in flight
             }
             try (Snapshot snapshot = reopened().snapshot();
                     Cursor cursor = snapshot.scan(new byte[] {table}, new byte[] {(byte) (table + 1)}, false)) {

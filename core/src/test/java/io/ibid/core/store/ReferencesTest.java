@@ -18,7 +18,7 @@ class ReferencesTest {
 
     private final TestStore store = new TestStore(1);
 
-    private static String token(AttachmentId id) {
+    static String token(AttachmentId id) {
         return "{\"id\":\"" + id + "\",\"len\":1,\"metadata\":{}}";
     }
 

@@ -18,6 +18,7 @@ import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
@@ -95,7 +96,11 @@ class TransactionTest {
     @Test
     void a_tombstone_keeps_the_fields_that_subscriptions_decide_on() {
         store.settings = new WriteSettings(
-                ReadSettings.SHOWN, 262_144, 5_242_880, collection -> new TreeSet<>(List.of("tenant", "gone")));
+                ReadSettings.SHOWN,
+                262_144,
+                5_242_880,
+                collection -> new TreeSet<>(List.of("tenant", "gone")),
+                Retention.NONE);
         store.upsert("{\"_id\":\"x\",\"tenant\":\"t1\",\"secret\":9}");
         store.delete("x");
         assertThat(store.record("x").hint().fields()).isEqualTo(struct("{\"tenant\":\"t1\"}"));

@@ -18,6 +18,7 @@ import io.ibid.core.store.change.Need;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.ReadSettings;
@@ -261,7 +262,11 @@ class UnitTest {
         supplier.upsert("{\"_id\":\"a\",\"tenant\":\"mine\"}");
         supplier.upsert("{\"_id\":\"b\",\"tenant\":\"other\"}");
         supplier.settings = new WriteSettings(
-                ReadSettings.SHOWN, 1 << 20, 1 << 20, collection -> new java.util.TreeSet<>(List.of("tenant")));
+                ReadSettings.SHOWN,
+                1 << 20,
+                1 << 20,
+                collection -> new java.util.TreeSet<>(List.of("tenant")),
+                Retention.NONE);
         supplier.upsert("{\"_id\":\"c\",\"tenant\":\"mine\"}");
         supplier.upsert("{\"_id\":\"d\",\"tenant\":\"other\"}");
         supplier.delete("c");

@@ -4,10 +4,12 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
@@ -47,6 +49,7 @@ public final class Apply {
     private final RecordWriter writer;
     private final int knownActors;
     private final TableWriter tables;
+    private final RetainedWriter retained;
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> echoes = new ArrayList<>();
     private boolean evicts;
@@ -62,6 +65,7 @@ public final class Apply {
         this.writer = new RecordWriter(base.names(), base.ablation());
         this.knownActors = base.names().actors.size();
         this.tables = new TableWriter(base, batch, commit, change.node(), actor);
+        this.retained = new RetainedWriter(base, batch, commit);
     }
 
     /**
@@ -98,6 +102,7 @@ public final class Apply {
             batch.put(Keys.meta(Keys.HEAD), head.encode());
         }
         tables.finish();
+        retained.finish();
         return new Applied(
                 batch,
                 head,
@@ -156,23 +161,25 @@ public final class Apply {
         switch (what) {
             case Change.Evict evict -> {
                 Record record = base.record(evict.key());
-                if (record != null) {
-                    tables.evict(collection, record, evict.stub());
-                    touched.add(new Touch(evict.key(), true));
-                    evicts = true;
+                if (record != null || evict.retained() != null) {
+                    evict(collection, evict.key(), record, evict.stub());
+                }
+                retain(evict);
+            }
+            case Change.Release(DocumentKey key) -> {
+                if (retained.release(key) && base.record(key) == null) {
+                    evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
                 }
             }
             case Change.Write write -> {
+                retain(write.evicted());
                 Edited edited = write.edited();
                 if (edited != null && edited.fits(base)) {
-                    Encoded encoded = edited.isEncodedFor(knownActors)
-                            ? edited.encoded()
-                            : writer.encode(edited.document(), Arrivals.PENDING, change.hlc());
                     tables.write(
                             collection,
                             write.key(),
                             edited.base(),
-                            encoded,
+                            encoded(edited),
                             write.stub(),
                             () -> edited.record().vv(),
                             0);
@@ -181,6 +188,25 @@ public final class Apply {
                     merge(collection, write);
                 }
             }
+        }
+    }
+
+    private Encoded encoded(Edited edited) {
+        return edited.isEncodedFor(knownActors)
+                ? edited.encoded()
+                : writer.encode(edited.document(), Arrivals.PENDING, change.hlc());
+    }
+
+    private void evict(int collection, DocumentKey key, @Nullable Record record, Stub stub) {
+        tables.evict(collection, key, record, stub);
+        touched.add(new Touch(key, true));
+        evicts = true;
+    }
+
+    private void retain(Change.@Nullable Evict evict) {
+        if (evict != null && evict.retained() != null) {
+            retained.retain(evict.key(), encoded(evict.retained()));
+            evicts = true;
         }
     }
 
@@ -239,7 +265,7 @@ public final class Apply {
                     }
                 } else if (!unit.repeated().contains(position)) {
                     boolean absent = sameState && unit.absent().get(position);
-                    Held held = absent ? new Held(null, new Document(), false, 0) : load(staged.key());
+                    Held held = absent ? absent(staged.key()) : load(staged.key());
                     write(staged.key(), merge(held, staged, supplier));
                 }
             }
@@ -270,7 +296,17 @@ public final class Apply {
 
     private Held load(DocumentKey key) {
         Record record = base.record(key);
-        return new Held(record, record == null ? new Document() : record.document(), false, 0);
+        return record == null ? absent(key) : new Held(record, record.document(), false, 0);
+    }
+
+    /** An evicted document comes back with the changes of its retained copy. */
+    private Held absent(DocumentKey key) {
+        Document document = new Document();
+        Record copy = retained.get(key);
+        if (copy != null) {
+            document.merge(copy.document().extract(Known.NOTHING), commit, base.ablation());
+        }
+        return new Held(null, document, false, 0);
     }
 
     private Held merge(Held held, IncomingUnit.Staged staged, int supplier) {
@@ -292,11 +328,15 @@ public final class Apply {
                     staged.key().collection());
         }
         int origin = document.vv().equals(delta.vv()) ? supplier : 0;
-        return new Held(held.record(), document, held.changed() || outcome.changed(), origin);
+        boolean changed = held.changed() || outcome.changed() || held.record() == null;
+        return new Held(held.record(), document, changed, origin);
     }
 
     private void write(DocumentKey key, Held held) {
         if (held.changed()) {
+            if (held.record() == null) {
+                retained.release(key);
+            }
             put(
                     tables.collection(key.collection()),
                     key,

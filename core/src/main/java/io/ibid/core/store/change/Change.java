@@ -193,6 +193,14 @@ public sealed interface Change extends Proposal {
      * Forgets the document on this node.
      *
      * @param stub the stub that the document leaves
+     * @param retained the copy to keep until a remote peer has its changes; null for none
      */
-    record Evict(DocumentKey key, Stub stub) implements DocumentChange {}
+    record Evict(DocumentKey key, Stub stub, @Nullable Edited retained) implements DocumentChange {
+        public Evict(DocumentKey key, Stub stub) {
+            this(key, stub, null);
+        }
+    }
+
+    /** Drops the retained copy of an evicted document. It counts as another eviction, since remote peers take this node to have what it sent. */
+    record Release(DocumentKey key) implements DocumentChange {}
 }

@@ -25,7 +25,7 @@ public record Edited(DocumentKey key, Image image, @Nullable Record base, Encode
         return encoded.greatestActor() <= knownActors;
     }
 
-    Record record() {
+    public Record record() {
         return image.pending(key, encoded);
     }
 

@@ -137,20 +137,34 @@ final class TableWriter {
         put(collection, id, before, new Eviction(before == null ? 0 : before.commit(), stub.afterMerge(vv, actor)));
     }
 
-    /** Forgets a document. */
-    void evict(int collection, Record record, Stub stub) {
+    /**
+     * Forgets a document.
+     *
+     * @param record null if it is not stored: it was written in the same change, or evicted before
+     */
+    void evict(int collection, DocumentKey key, @Nullable Record record, Stub stub) {
+        DocumentId id = key.id();
+        collections.add(key.collection());
+        Eviction before = base.eviction(collection, id);
+        if (record != null) {
+            remove(collection, record);
+        } else if (before != null && before.commit() > 0) {
+            batch.removeOnce(Keys.change(collection, before.commit(), id));
+        }
+        batch.put(Keys.change(collection, commit, id), new ChangeValue(true, 0).encode());
+        put(collection, id, before, new Eviction(commit, stub));
+    }
+
+    private void remove(int collection, Record record) {
         DocumentId id = record.id();
-        collections.add(record.key().collection());
         batch.remove(Keys.document(collection, id));
         batch.removeOnce(Keys.change(collection, record.commit(), id));
-        batch.put(Keys.change(collection, commit, id), new ChangeValue(true, 0).encode());
         if (record.isTombstone()) {
             batch.removeOnce(Keys.tombstone(record.tombstoneHour(), collection, id));
         }
         indexes.write(record.key().collection(), id, record, null);
         References.write(batch, collection, id, record, null);
         count(collection, record.flags(), 0);
-        put(collection, id, base.eviction(collection, id), new Eviction(commit, stub));
     }
 
     /** Forgets a tombstone. */

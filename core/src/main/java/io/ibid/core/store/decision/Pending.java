@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stub;
@@ -134,7 +135,9 @@ final class Pending {
     }
 
     int encodedBytes() {
-        return encoded == null ? 0 : encoded.body().length;
+        Edited retained = evicted == null ? null : evicted.retained();
+        return (encoded == null ? 0 : encoded.body().length)
+                + (retained == null ? 0 : retained.encoded().body().length);
     }
 
     /** The document as readers inside the transaction find it; null for nothing. */
@@ -150,5 +153,10 @@ final class Pending {
     /** The document's stub, apart from what the transaction has written. */
     Stub stub() {
         return evicted == null ? Eviction.stubOf(eviction) : evicted.stub();
+    }
+
+    /** The document's stub with what the transaction has written. */
+    Stub stubAfterWrite() {
+        return dot == null ? stub() : stub().afterWrite(dot.actor(), before().size());
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
@@ -19,6 +20,7 @@ final class PendingCodec {
     private static final int EVICTED = 2;
     private static final int DOT = 4;
     private static final int ENCODED = 8;
+    private static final int RETAINED = 16;
 
     private PendingCodec() {}
 
@@ -26,15 +28,18 @@ final class PendingCodec {
         Change.Evict evicted = pending.evicted();
         Dot dot = pending.dot();
         Encoded encoded = pending.encoded();
+        Edited retained = evicted == null ? null : evicted.retained();
         ByteWriter out = new ByteWriter(pending.encodedBytes() + 80);
         out.u8((pending.isChanged() ? CHANGED : 0)
                 | (evicted == null ? 0 : EVICTED)
                 | (dot == null ? 0 : DOT)
-                | (encoded == null ? 0 : ENCODED));
+                | (encoded == null ? 0 : ENCODED)
+                | (retained == null ? 0 : RETAINED));
         if (encoded != null) {
-            out.u8(encoded.flags()).varint(encoded.valueBytes()).varint(encoded.removals());
-            out.varint(encoded.greatestActor()).varint(encoded.tombstoneHour()).u8(encoded.mayHaveTokens() ? 1 : 0);
-            out.blob(encoded.body());
+            write(out, encoded);
+        }
+        if (retained != null) {
+            write(out, retained.encoded());
         }
         out.varint(pending.savepoint);
         if (evicted != null) {
@@ -46,14 +51,21 @@ final class PendingCodec {
         return out.toByteArray();
     }
 
+    private static void write(ByteWriter out, Encoded encoded) {
+        out.u8(encoded.flags()).varint(encoded.valueBytes()).varint(encoded.removals());
+        out.varint(encoded.greatestActor()).varint(encoded.tombstoneHour()).u8(encoded.mayHaveTokens() ? 1 : 0);
+        out.blob(encoded.body());
+    }
+
     /** @param image what the transaction has begun on */
     static Pending decode(Image image, DocumentKey key, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int flags = in.u8();
         Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
+        Edited retained = (flags & RETAINED) == 0 ? null : new Edited(key, image, null, encoded(in));
         int savepoint = in.varint(Integer.MAX_VALUE);
         Change.Evict evicted =
-                (flags & EVICTED) == 0 ? null : new Change.Evict(key, Stub.read(new ByteReader(in.blob())));
+                (flags & EVICTED) == 0 ? null : new Change.Evict(key, Stub.read(new ByteReader(in.blob())), retained);
         Dot dot = (flags & DOT) == 0 ? null : new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
         in.expectEnd();
         Pending pending = Pending.load(image, key);

@@ -2,7 +2,6 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
-import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Cursor;
@@ -11,7 +10,6 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.change.Removals;
 import io.ibid.core.store.image.Image;
-import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
@@ -83,9 +81,7 @@ final class SealedDocuments {
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
         }
         Edited edited = new Edited(pending.key, image, pending.base, encoded);
-        Dot dot = pending.dot();
-        Stub stub = dot == null ? pending.stub() : pending.stub().afterWrite(dot.actor(), before.size());
-        return new Change.Write(pending.key, event, pending.evicted(), stub, edited);
+        return new Change.Write(pending.key, event, pending.evicted(), pending.stubAfterWrite(), edited);
     }
 
     private Iterator<Change.DocumentChange> read(PendingStorage storage) {

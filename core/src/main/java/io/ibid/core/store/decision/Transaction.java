@@ -23,6 +23,7 @@ import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
@@ -60,6 +61,7 @@ public final class Transaction implements Target {
     private final RecordWriter writer;
     private final PendingTable pendings;
     private final Expected expected;
+    private final Retainer retainer;
     private final List<SidePut> sidePuts = new ArrayList<>();
     private List<Warning> warnings = new ArrayList<>();
     private @Nullable Source source;
@@ -81,6 +83,7 @@ public final class Transaction implements Target {
         this.expected = new Expected(image, settings, head.spill());
         this.nextEpoch = image.identity().epoch();
         this.actor = head.actor(nextEpoch);
+        this.retainer = new Retainer(image, settings.retention(), actor);
     }
 
     @Override
@@ -94,12 +97,14 @@ public final class Transaction implements Target {
     /** Marks the moment before a statement. The writes before it can no longer be undone separately. */
     public void savepoint() {
         pendings.savepoint();
+        retainer.savepoint();
         sidePutsAtSavepoint = sidePuts.size();
     }
 
     /** Undoes what was written since the last {@link #savepoint}. */
     public void rollbackToSavepoint() {
         pendings.rollback();
+        retainer.rollback();
         sidePuts.subList(sidePutsAtSavepoint, sidePuts.size()).clear();
         warnings.clear();
     }
@@ -259,13 +264,18 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
         }
+        Document copy = retainer.copyOf(pending, record);
         note(pending);
         Change.Evict evicted = pending.evicted();
-        if (evicted == null && pending.base != null) {
+        if (copy != null) {
+            // What this transaction has written leaves the store with the copy, so the stub must cover it.
+            Edited retained = new Edited(pending.key, image, null, writer.encode(copy, Arrivals.PENDING, hlc));
+            evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stubAfterWrite(), record), retained);
+        } else if (evicted == null && pending.base != null) {
             evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stub(), pending.base));
         }
         pending.evict(evicted);
-        pendings.written(0);
+        pendings.written(pending.encodedBytes());
         return true;
     }
 

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.change.Change;
@@ -14,6 +15,7 @@ import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
@@ -38,6 +40,7 @@ final class UnitDecision {
 
     private final Head head;
     private final Image image;
+    private final RetainedDocuments retained;
     private final Ablation ablation;
     private final IncomingUnit unit;
     private final Repetitions repeated = new Repetitions();
@@ -54,6 +57,7 @@ final class UnitDecision {
     UnitDecision(Head head, IncomingUnit unit, Refusals refusals) {
         this.head = head;
         this.image = head.image();
+        this.retained = new RetainedDocuments(image);
         this.ablation = image.ablation();
         this.unit = unit;
         this.refusals = refusals;
@@ -194,7 +198,14 @@ final class UnitDecision {
         };
     }
 
-    private boolean isSelected(DocumentKey key, Document document) {
+    /** Judges an evicted document together with its retained copy, whose changes may have taken it out of the subscription. */
+    private boolean isSelected(DocumentKey key, Document incoming) {
+        Record copy = retained.get(key);
+        Document document = incoming;
+        if (copy != null) {
+            document = copy.document();
+            document.merge(incoming.extract(Known.NOTHING), 1, ablation);
+        }
         if (!document.visible(false)) {
             Hint hint = document.hint();
             return unit.reception().selectsDeleted(key, hint == null ? Value.Struct.EMPTY : hint.fields());

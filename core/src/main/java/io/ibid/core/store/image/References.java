@@ -11,6 +11,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Tag;
 import io.ibid.core.value.View;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +34,22 @@ public final class References {
     /** A document takes the place of another; null is nothing. */
     public static void write(
             Batch batch, int collection, DocumentId id, @Nullable Record before, @Nullable Record after) {
+        write(batch, content -> Keys.reference(content, collection, id), before, after);
+    }
+
+    /** Likewise, with the keys of another table. */
+    public static void write(
+            Batch batch, Function<AttachmentId, byte[]> key, @Nullable Record before, @Nullable Record after) {
         SortedSet<AttachmentId> old = of(before);
         SortedSet<AttachmentId> now = of(after);
         for (AttachmentId gone : old) {
             if (!now.contains(gone)) {
-                batch.removeOnce(Keys.reference(gone, collection, id));
+                batch.removeOnce(key.apply(gone));
             }
         }
         for (AttachmentId fresh : now) {
             if (!old.contains(fresh)) {
-                batch.put(Keys.reference(fresh, collection, id), new byte[0]);
+                batch.put(key.apply(fresh), new byte[0]);
             }
         }
     }
@@ -88,9 +96,16 @@ public final class References {
         return first(image, id, collection -> true) != null;
     }
 
-    /** The first document in an accepted collection that refers to the content. Reads one row for each collection that it skips. */
+    /**
+     * The first document in an accepted collection that refers to the content, be it only by its retained copy. Reads one row for each
+     * collection that it skips.
+     */
     public static @Nullable DocumentKey first(Image image, AttachmentId id, Predicate<String> collections) {
-        byte[] prefix = Keys.attachment(Keys.REFERENCE, id);
+        DocumentKey stored = first(image, Keys.attachment(Keys.REFERENCE, id), collections);
+        return stored == null ? first(image, RetainedKeys.references(id), collections) : stored;
+    }
+
+    private static @Nullable DocumentKey first(Image image, byte[] prefix, Predicate<String> collections) {
         try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
                 byte[] key = cursor.key();

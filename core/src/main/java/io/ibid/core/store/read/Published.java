@@ -10,6 +10,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -93,6 +94,11 @@ public final class Published implements AutoCloseable {
         return image().record(key);
     }
 
+    /** The evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this snapshot is open. */
+    public RetainedDocuments retained() {
+        return new RetainedDocuments(image());
+    }
+
     /** Walks all documents of a collection, tombstones included. */
     public RecordScan records(String collection) {
         return new RecordScan(this, collection);
@@ -159,7 +165,8 @@ public final class Published implements AutoCloseable {
 
     /** Whether this document has a token of this content. */
     public boolean refersTo(DocumentKey key, AttachmentId id) {
-        return References.of(record(key)).contains(id);
+        return References.of(record(key)).contains(id)
+                || References.of(retained().get(key)).contains(id);
     }
 
     /** Some document with a token of this content in one of the accepted collections; null if there is none. */

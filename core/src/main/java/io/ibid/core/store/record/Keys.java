@@ -33,6 +33,7 @@ public final class Keys {
             EVICTED,
             PARTS,
             CHAIN,
+            RetainedKeys.TABLE,
             CHANGES,
             META,
             TOKENS,
