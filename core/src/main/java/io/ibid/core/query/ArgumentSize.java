@@ -17,7 +17,7 @@ final class ArgumentSize {
     static void require(Value.Struct arguments) {
         // Most are so small that not even three bytes per char would reach the limit; only the others are measured.
         if (3 * Sizes.of(arguments) > BYTES_MAX) {
-            long bytes = Cbor.encode(arguments).length;
+            long bytes = Cbor.length(arguments);
             if (bytes > BYTES_MAX) {
                 throw new IbidException(
                         ErrorCode.QUERY_ARGUMENTS_INVALID,

@@ -189,6 +189,11 @@ public final class ByteWriter {
         return Arrays.copyOf(buffer, size);
     }
 
+    /** Copies what was written into an array, which must have room for it. */
+    public void copyTo(byte[] target, int offset) {
+        System.arraycopy(buffer, 0, target, offset, size);
+    }
+
     /** Empties the writer and frees its buffer. */
     public void discardBuffer() {
         buffer = new byte[0];

@@ -19,6 +19,11 @@ public final class Cbor {
         return out.toByteArray();
     }
 
+    /** The length of {@link #encode}, without a copy of any large part of the value. */
+    public static long length(Value value) {
+        return CborWriter.length(value, 0);
+    }
+
     /** Appends the canonical bytes of a value. */
     public static void write(ByteWriter out, Value value) {
         CborWriter.write(out, value, 0);

@@ -51,6 +51,42 @@ final class CborWriter {
         }
     }
 
+    static long length(Value value, int depth) {
+        return switch (value) {
+            case Value.Text text -> lengthWithHead(Utf8.length(text.value()));
+            case Value.Binary binary -> lengthWithHead(binary.bytes().length);
+            case Value.Array array -> {
+                int inner = Nesting.enter(depth);
+                long length = headLength(array.elements().size());
+                for (Value element : array.elements()) {
+                    length += length(element, inner);
+                }
+                yield length;
+            }
+            case Value.Struct struct -> {
+                int inner = Nesting.enter(depth);
+                long length = headLength(struct.size());
+                for (int i = 0; i < struct.size(); i++) {
+                    length += lengthWithHead(Utf8.length(struct.name(i))) + length(struct.value(i), inner);
+                }
+                yield length;
+            }
+            default -> {
+                ByteWriter scalar = new ByteWriter(16);
+                write(scalar, value, depth);
+                yield scalar.size();
+            }
+        };
+    }
+
+    private static long lengthWithHead(int bytes) {
+        return (long) headLength(bytes) + bytes;
+    }
+
+    private static int headLength(int count) {
+        return count < 24 ? 1 : count < 1 << 8 ? 2 : count < 1 << 16 ? 3 : 5;
+    }
+
     private static void struct(ByteWriter out, Value.Struct struct, int depth) {
         int size = struct.size();
         head(out, MAP, size);

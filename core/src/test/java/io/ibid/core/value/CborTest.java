@@ -197,6 +197,7 @@ class CborTest {
             byte[] bytes = Cbor.encode(value);
             assertThat(Cbor.decode(bytes)).isEqualTo(value);
             assertThat(Cbor.decodeAny(bytes)).isEqualTo(value);
+            assertThat(Cbor.length(value)).isEqualTo(bytes.length);
             assertThat(Arrays.equals(bytes, Cbor.encode(before))).isEqualTo(ValueOrder.canonicallyEqual(value, before));
             before = value;
         }

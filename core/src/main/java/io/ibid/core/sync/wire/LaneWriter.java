@@ -10,7 +10,7 @@ import java.util.Arrays;
 /** The writing end of one lane: entries go in whole, and come out as bytes cut wherever a frame is full. */
 public final class LaneWriter {
     private final EntryWriter entries;
-    private ByteWriter entry = new ByteWriter();
+    private final ByteWriter entry = new ByteWriter();
     private byte[] stream = new byte[0];
     private int start;
     private int end;
@@ -50,25 +50,30 @@ public final class LaneWriter {
                     "the change of document " + key.id() + " in " + key.collection() + " takes " + entry.size()
                             + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
         }
-        byte[] length = new ByteWriter(16).varint(entry.size()).toByteArray();
-        push(length);
-        push(entry.toByteArray());
-        return length.length + entry.size();
+        ByteWriter length = new ByteWriter(16).varint(entry.size());
+        int bytes = length.size() + entry.size();
+        makeRoom(bytes);
+        length.copyTo(stream, end);
+        entry.copyTo(stream, end + length.size());
+        end += bytes;
+        if (SyncThreshold.LANE_BUFFER_BYTES.isExceededBy(entry.size())) {
+            entry.discardBuffer();
+        }
+        return bytes;
     }
 
-    private void push(byte[] bytes) {
-        if (stream.length - end < bytes.length) {
+    private void makeRoom(int bytes) {
+        if (stream.length - end < bytes) {
             int pending = end - start;
-            byte[] room = pending + bytes.length <= stream.length / 2
-                    ? stream
-                    : new byte[Math.max(pending + bytes.length, 2 * stream.length)];
+            int needed = pending + bytes;
+            // An array that one huge document has grown is not doubled for the next one.
+            int doubled = 2 * SyncThreshold.LANE_BUFFER_BYTES.cap(stream.length);
+            byte[] room = needed <= stream.length / 2 ? stream : new byte[Math.max(needed + pending / 2, doubled)];
             System.arraycopy(stream, start, room, 0, pending);
             stream = room;
             start = 0;
             end = pending;
         }
-        System.arraycopy(bytes, 0, stream, end, bytes.length);
-        end += bytes.length;
     }
 
     /** Bytes that wait to be taken. */
