@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What was public when {@code public-api.txt} was last written still is, member by member: callers do not break unseen. After a change
- * that is meant, and to protect what is new, run this test with {@code -Dibid.api.write=FILE} and look at the difference.
+ * that is meant, and to protect what is new, run this test with {@code -Dibid.api.write=FILE} and look at the difference. The
+ * file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions pass, removals and changes fail.
  */
 class PublicApiTest {
     private static final List<String> PACKAGES =
@@ -35,21 +36,27 @@ class PublicApiTest {
 
     @Test
     void the_public_surface_is_the_one_that_was_agreed_on() throws Exception {
-        List<String> surface = surface();
         String target = System.getProperty("ibid.api.write");
         if (target != null) {
-            Files.write(Path.of(target), surface);
+            Files.write(Path.of(target), surface());
         }
-        List<String> agreed;
-        try (InputStream golden = PublicApiTest.class.getResourceAsStream("/public-api.txt")) {
-            agreed = new String(golden.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
+        assertThat(lostSince("/public-api.txt")).isEmpty();
+    }
+
+    @Test
+    void every_member_of_the_release_is_still_there() throws Exception {
+        assertThat(lostSince("/public-api-0.1.0.txt")).isEmpty();
+    }
+
+    /** The lines of a golden file that describe no member of today. */
+    private static Set<String> lostSince(String file) throws Exception {
+        Set<String> members = new TreeSet<>();
+        try (InputStream golden = PublicApiTest.class.getResourceAsStream(file)) {
+            new String(golden.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(members::add);
         }
-        assertThat(surface).hasSizeGreaterThan(500);
-        assertThat(agreed)
-                .as("members that callers had")
-                .allSatisfy(member -> assertThat(surface).contains(member));
+        assertThat(members).hasSizeGreaterThan(500);
+        surface().forEach(members::remove);
+        return members;
     }
 
     private static List<String> surface() throws Exception {

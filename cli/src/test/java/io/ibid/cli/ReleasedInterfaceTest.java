@@ -1,0 +1,85 @@
+package io.ibid.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * The commands, flags and settings of a release keep working: additions pass, removals and changes fail. The files of a release are never
+ * changed.
+ */
+class ReleasedInterfaceTest {
+    @Test
+    void every_released_command_and_flag_is_there_and_no_further_flag_is_required() throws IOException {
+        assertThat(describe(Main.commandLine()))
+                .containsAll(resource("commands-0.1.0.txt").lines().toList());
+    }
+
+    @Test
+    void every_released_setting_is_shown_and_accepts_its_released_default() throws IOException {
+        Value.Struct released = (Value.Struct) Json.parse(resource("settings-0.1.0.json"));
+        assertThat(released.size()).isGreaterThan(50);
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "settings"))) {
+            for (int i = 0; i < released.size(); i++) {
+                Value.Struct arguments =
+                        Value.Struct.builder().put("value", released.value(i)).build();
+                String statement = "ALTER SYSTEM SET " + released.name(i) + " = :value";
+                try (Execution answer = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
+                    assertThat(Json.write(answer.rest().getFirst().value())).contains(released.name(i));
+                }
+            }
+        }
+    }
+
+    /** A line for the command with what it requires, and one for each flag and positional parameter. */
+    static List<String> describe(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        String name = spec.qualifiedName(" ");
+        List<String> lines = new ArrayList<>();
+        List<String> required = spec.options().stream()
+                .filter(option -> option.required() && option.group() == null)
+                .map(OptionSpec::longestName)
+                .sorted()
+                .toList();
+        lines.add(name + " requires " + required);
+        for (OptionSpec option : spec.options()) {
+            for (String flag : option.names()) {
+                describe(name + " " + flag, option, lines);
+            }
+        }
+        spec.positionalParameters().forEach(parameter -> describe(name + " #" + parameter.index(), parameter, lines));
+        command.getSubcommands().values().forEach(subcommand -> lines.addAll(describe(subcommand)));
+        return lines;
+    }
+
+    private static void describe(String name, ArgSpec argument, List<String> lines) {
+        lines.add(name + " takes " + argument.arity()
+                + (argument.isMultiValue() ? ", repeatable" : "")
+                + (argument.defaultValue() == null ? "" : ", default " + argument.defaultValue()));
+        if (argument.type().isEnum()) {
+            List.of(argument.type().getEnumConstants()).forEach(choice -> lines.add(name + " accepts " + choice));
+        }
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream in = Objects.requireNonNull(ReleasedInterfaceTest.class.getResourceAsStream(name))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
