@@ -3,12 +3,14 @@ package io.ibid.cli;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
-import java.io.PrintWriter;
+import io.ibid.peer.runtime.folder.Salvage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,10 +25,11 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check the integrity of a database in a folder and name what is wrong.",
-            "It reads everything and changes no document; it opens the folder like any other process. The exit code is 1 when something is wrong."
+            "It reads everything and changes no document; it opens the folder like any other process. The exit code is 1 when something is wrong.",
+            "With --salvage a damaged store is replaced by one that holds what is whole. The exit code is 0 when the database is whole afterwards."
         },
         footerHeading = "%nExample:%n",
-        footer = "  ./ibid check --data ./phone")
+        footer = {"  ./ibid check --data ./phone", "  ./ibid check --data ./phone --salvage"})
 final class CheckCommand implements Callable<Integer> {
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "The data folder.")
     private String data;
@@ -45,35 +48,80 @@ final class CheckCommand implements Callable<Integer> {
             description = "Lines for people, or one JSON object a line. Default: table.")
     private OutputFormat format;
 
+    @Option(
+            names = "--salvage",
+            description =
+                    "Save what is whole of a damaged database, rebuild its indexes and counts, and list what was dropped."
+                            + " The damaged files are kept. Needs free space of twice the store's size.")
+    private boolean salvage;
+
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
         Path folder = DataFolder.of(data, databaseId);
         if (!Files.isDirectory(folder)) {
             throw CommandFailure.failure("there is no database " + databaseId + " in " + data);
         }
-        List<Finding> findings = Inspection.run(DatabaseOptions.peer(folder, databaseId));
-        for (Finding finding : findings) {
-            out.println(format == OutputFormat.TABLE ? finding.toString() : json(finding));
-        }
+        DatabaseOptions options = DatabaseOptions.peer(folder, databaseId);
+        List<Finding> findings = salvage ? salvageIfDamaged(folder, options) : check(options);
         if (!findings.isEmpty()) {
+            String remedy = salvage
+                    ? "; the salvage could not repair them, restore the folder from a backup"
+                    : "; the same command with --salvage repairs what can be repaired and saves what is whole";
             throw CommandFailure.failure("the database " + databaseId + " in " + data + " is damaged: "
-                    + Count.of(findings.size(), "fault"));
+                    + Count.of(findings.size(), "fault") + remedy);
         }
         if (format == OutputFormat.TABLE) {
-            out.println("the database " + databaseId + " in " + data + " is whole");
+            spec.commandLine().getOut().println("the database " + databaseId + " in " + data + " is whole");
         }
         return 0;
     }
 
-    private static String json(Finding finding) {
-        return Json.write(Value.Struct.builder()
-                .put("table", Value.of(finding.table()))
-                .put("key", Value.of(finding.key()))
-                .put("problem", Value.of(finding.problem()))
-                .build());
+    private List<Finding> check(DatabaseOptions options) {
+        List<Finding> findings = Inspection.run(options);
+        for (Finding finding : findings) {
+            print(
+                    finding.toString(),
+                    Value.Struct.builder()
+                            .put("table", Value.of(finding.table()))
+                            .put("key", Value.of(finding.key()))
+                            .put("problem", Value.of(finding.problem()))
+                            .build());
+        }
+        return findings;
+    }
+
+    /** Returns what is still wrong afterwards. */
+    private List<Finding> salvageIfDamaged(Path folder, DatabaseOptions options) {
+        try {
+            if (check(options).isEmpty()) {
+                return List.of();
+            }
+        } catch (IbidException e) {
+            if (e.code() != ErrorCode.STORE_CORRUPT) {
+                throw e;
+            }
+            // The salvage meets the same damage, and reports it.
+        }
+        Salvage.Outcome outcome = Salvage.run(folder, options.databaseId());
+        for (String loss : outcome.losses()) {
+            print(loss, Value.Struct.builder().put("loss", Value.of(loss)).build());
+        }
+        print(
+                "saved " + Count.of(outcome.documents(), "document")
+                        + (outcome.losses().isEmpty() ? ", dropped nothing," : "")
+                        + " and rebuilt indexes and counts; under its new store id, remote peers send the store what it lacks"
+                        + "\nthe damaged files are kept in " + outcome.kept() + "; delete them when nothing is missed",
+                Value.Struct.builder()
+                        .put("documents", Value.of(outcome.documents()))
+                        .put("kept", Value.of(outcome.kept().toString()))
+                        .build());
+        return check(options);
+    }
+
+    private void print(String text, Value.Struct json) {
+        spec.commandLine().getOut().println(format == OutputFormat.TABLE ? text : Json.write(json));
     }
 }

@@ -2,11 +2,11 @@ package io.ibid.core.attachment;
 
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ContentCheck {
         this.blobs = blobs;
     }
 
-    /** What is wrong, at most {@link Check#FINDINGS_MAX}; empty when nothing is. */
+    /** What is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is. */
     public static List<Finding> run(BlobTable table, Blobs blobs) {
         ContentCheck check = new ContentCheck(table, blobs);
         check.all();
@@ -40,7 +40,8 @@ public final class ContentCheck {
             page = table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
             for (BlobTable.Entry entry : page) {
                 last = entry.id();
-                if (findings.size() < Check.FINDINGS_MAX && entry.head().isWhole()) {
+                if (!DiskThreshold.CHECK_FINDINGS.isReachedBy(findings.size())
+                        && entry.head().isWhole()) {
                     String problem = problem(entry.id(), entry.head());
                     if (problem != null) {
                         findings.add(new Finding(TABLE, entry.id().toString(), problem));

@@ -11,6 +11,11 @@ public final class Damage {
 
     private Damage() {}
 
+    /** The message of an error about damage, for whoever is applying the remedy already. */
+    public static String withoutRemedy(IbidException damage) {
+        return String.valueOf(damage.getMessage()).replace(REMEDY, "");
+    }
+
     /** @param fault such as "the file CURRENT is missing" */
     public static IbidException atOpening(Object store, String fault) {
         return new IbidException(ErrorCode.STORE_CORRUPT, "cannot open the store " + store + ": " + fault + REMEDY);

@@ -1,6 +1,7 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.value.ByteReader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -42,6 +43,20 @@ final class BatchForm {
             }
         }
         return form.array();
+    }
+
+    /** The batch of a form, with a plain removal for each removal: it may be written over any state. */
+    static Batch read(byte[] form) {
+        ByteReader in = new ByteReader(form, HEADER_BYTES, form.length);
+        Batch batch = new Batch();
+        while (in.remaining() > 0) {
+            if (in.u8() == PUT) {
+                batch.put(in.blob(), in.blob());
+            } else {
+                batch.remove(in.blob());
+            }
+        }
+        return batch;
     }
 
     private static long bytes(byte[] text) {

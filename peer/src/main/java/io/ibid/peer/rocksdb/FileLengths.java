@@ -43,31 +43,30 @@ final class FileLengths implements Journal.Lengths {
     }
 
     /**
-     * Reads the file, where there is one, and checks the manifest against it.
+     * Reads the file, where there is one.
      *
-     * @throws IbidException {@code store/corrupt}, naming the file
+     * @throws IbidException {@code store/corrupt} when it is damaged
      */
-    synchronized void load() {
-        try {
-            Path file = directory.resolve(FILE);
-            if (!Files.exists(file)) {
-                return;
-            }
-            if (!parse(Files.readString(file, StandardCharsets.ISO_8859_1))) {
-                throw damaged(FILE, "is damaged");
-            }
-            if (!Files.exists(directory.resolve("CURRENT"))) {
-                throw damaged("CURRENT", "is missing");
-            }
-            // Each opening begins another manifest. A crash just then leaves the line of the one before, and so may a
-            // backup.
-            if (manifest.equals(currentManifest(directory))
-                    && Files.exists(directory.resolve(manifest))
-                    && Files.size(directory.resolve(manifest)) < manifestBytes) {
-                throw damaged(manifest, "has lost its end: it had " + manifestBytes + " bytes, says " + FILE);
-            }
-        } catch (IOException cause) {
-            throw Failures.of(directory, "read", cause);
+    synchronized void load() throws IOException {
+        Path file = directory.resolve(FILE);
+        if (Files.exists(file) && !parse(Files.readString(file, StandardCharsets.ISO_8859_1))) {
+            throw damaged(FILE, "is damaged");
+        }
+    }
+
+    /** @throws IbidException {@code store/corrupt}, naming the file, when the manifest is shorter than what was loaded says */
+    synchronized void checkManifest() throws IOException {
+        if (manifest.isEmpty()) {
+            return;
+        }
+        if (!Files.exists(directory.resolve("CURRENT"))) {
+            throw damaged("CURRENT", "is missing");
+        }
+        // Each opening begins another manifest. A crash just then leaves the line of the one before, and so may a
+        // backup.
+        Path file = directory.resolve(manifest);
+        if (manifest.equals(currentManifest(directory)) && Files.exists(file) && Files.size(file) < manifestBytes) {
+            throw damaged(manifest, "has lost its end: it had " + manifestBytes + " bytes, says " + FILE);
         }
     }
 

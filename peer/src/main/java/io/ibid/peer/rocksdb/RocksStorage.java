@@ -60,7 +60,12 @@ public final class RocksStorage implements Storage {
         gate = new Gate("the store " + this.directory);
         prepareDirectory();
         FileLengths lengths = new FileLengths(this.directory);
-        lengths.load();
+        try {
+            lengths.load();
+            lengths.checkManifest();
+        } catch (IOException cause) {
+            throw Failures.of(this.directory, "read", cause);
+        }
         LogCheck.check(this.directory);
         NativeLibrary.load();
         settings = new Settings(profile);

@@ -11,8 +11,12 @@ import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
+import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +28,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Check {
 
-    /** How many findings are enough to say that a store is broken. */
-    public static final int FINDINGS_MAX = 1000;
-
     private final Snapshot snapshot;
     private final List<Finding> findings = new ArrayList<>();
+    private final SortedMap<byte[], String> problemsByKey = new TreeMap<>(Arrays::compareUnsigned);
 
-    private Check(Snapshot snapshot) {
+    Check(Snapshot snapshot) {
         this.snapshot = snapshot;
     }
 
     /**
      * Checks a store.
      *
-     * @return what is wrong, at most {@link #FINDINGS_MAX}; empty when nothing is
+     * @return what is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is
      * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to say about itself
      */
     public static List<Finding> run(Snapshot snapshot) {
@@ -48,22 +50,41 @@ public final class Check {
         return check.findings;
     }
 
+    /** The first problem of each faulty entry, of a store whose metadata can be read. As bounded as {@link #run}. */
+    static SortedMap<byte[], String> problemsByKey(Snapshot snapshot) {
+        Check check = new Check(snapshot);
+        check.all();
+        return check.problemsByKey;
+    }
+
+    /** Returns the findings so far, and forgets them. */
+    List<Finding> takeFindings() {
+        List<Finding> taken = List.copyOf(findings);
+        findings.clear();
+        problemsByKey.clear();
+        return taken;
+    }
+
+    static Image imageOf(Snapshot snapshot) {
+        Names names = Names.load(snapshot);
+        return new Image(
+                snapshot,
+                names,
+                Metadata.head(snapshot),
+                Metadata.identity(snapshot),
+                0,
+                names.collections.size(),
+                // A wrong count of evictions must not hide the entries from the check.
+                Math.max(1, Metadata.evictions(snapshot)),
+                Recent.NONE,
+                IndexTable.load(snapshot),
+                Ablation.NONE);
+    }
+
     private void all() {
         Image image;
         try {
-            Names names = Names.load(snapshot);
-            image = new Image(
-                    snapshot,
-                    names,
-                    Metadata.head(snapshot),
-                    Metadata.identity(snapshot),
-                    0,
-                    names.collections.size(),
-                    // A wrong count of evictions must not hide the entries from the check.
-                    Math.max(1, Metadata.evictions(snapshot)),
-                    Recent.NONE,
-                    IndexTable.load(snapshot),
-                    Ablation.NONE);
+            image = imageOf(snapshot);
         } catch (IbidException e) {
             // Without them no other entry can be understood.
             add("metadata", "M", String.valueOf(e.getMessage()));
@@ -110,7 +131,7 @@ public final class Check {
     private void table(byte letter, String name, BiConsumer<byte[], byte[]> entry) {
         byte[] prefix = {letter};
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
-            while (cursor.next() && findings.size() < FINDINGS_MAX) {
+            while (cursor.next() && !isFull()) {
                 byte[] key = cursor.key();
                 try {
                     entry.accept(key, cursor.value());
@@ -129,11 +150,18 @@ public final class Check {
     }
 
     void add(String table, byte[] key, String problem) {
+        if (!isFull()) {
+            problemsByKey.putIfAbsent(key, problem);
+        }
         add(table, Corruption.name(key), problem);
     }
 
+    private boolean isFull() {
+        return DiskThreshold.CHECK_FINDINGS.isReachedBy(findings.size());
+    }
+
     private void add(String table, String key, String problem) {
-        if (findings.size() < FINDINGS_MAX) {
+        if (!isFull()) {
             findings.add(new Finding(table, key, problem));
         }
     }

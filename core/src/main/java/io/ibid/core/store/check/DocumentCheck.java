@@ -43,12 +43,13 @@ final class DocumentCheck {
         return counts;
     }
 
-    void document(byte[] key, byte[] value) {
+    /** Checks a record by itself, without looking into other tables. */
+    Record record(byte[] key, byte[] value) {
         ByteReader in = Keys.reader(key);
         int collection = in.varint(Integer.MAX_VALUE);
         String name = image.names().collections.name(collection);
         int idAt = in.position();
-        DocumentId id = DocumentId.readOrderedKey(in);
+        DocumentId.readOrderedKey(in);
         in.expectEnd();
         Record record = image.record(key, name, idAt, value);
         check.expect(
@@ -62,7 +63,13 @@ final class DocumentCheck {
         long now = record.isTombstone() ? HybridClock.at((record.tombstoneHour() + 1) * HOUR_MS - 1) : 0;
         byte[] again = writer.encode(document, record.commit(), now).at(record.commit());
         check.expect(Arrays.equals(value, again), TABLE, key, "its value and its causal part do not agree");
-        neighbours(key, record, collection, id);
+        return record;
+    }
+
+    void document(byte[] key, byte[] value) {
+        Record record = record(key, value);
+        int collection = Keys.reader(key).varint(Integer.MAX_VALUE);
+        neighbours(key, record, collection, record.id());
         entries.document(record);
         blobs.document(key, collection, record);
         long[] count = counts.computeIfAbsent(collection, any -> new long[2]);

@@ -1,0 +1,247 @@
+package io.ibid.core.store.check;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.index.Index;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.change.Parts;
+import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.ByteReader;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Builds a sound store from the entries of a damaged one. One use.
+ *
+ * <p>The documents are the truth. Whatever follows from them is derived anew and never copied: indexes, counts, the change index, the expiry
+ * of tombstones, references to attachments. The result has a new store id and no resume tokens, like a store that was restored from a
+ * backup: it may have lost events that remote peers have seen, and they offer it everything again.
+ */
+public final class Rebuild {
+    /** The tables that are derived or rebuilt, or that a store with a new id starts without. All others are copied. */
+    private static final List<Byte> NOT_COPIED = List.of(
+            Keys.DOCUMENTS,
+            Keys.EVICTED,
+            Keys.PARTS,
+            Keys.CHAIN,
+            Keys.CHANGES,
+            Keys.META,
+            Keys.TOKENS,
+            Keys.TOMBSTONES,
+            Keys.INDEX_ENTRIES);
+
+    /** Likewise among the metadata. */
+    private static final List<Byte> METADATA_NOT_COPIED = List.of(
+            Keys.FORMAT,
+            Keys.IDENTITY,
+            Keys.HEAD,
+            Keys.EVICTIONS,
+            Keys.COUNT,
+            Keys.COLLECTION_NAMES,
+            Keys.ACTORS,
+            Keys.STORES,
+            Keys.APPLYING,
+            Keys.PLACE,
+            Keys.INDEXES,
+            Keys.INDEX_NUMBER);
+
+    private final DamagedTables source;
+    private final Storage target;
+    private final BatchedWrites writes;
+
+    private Rebuild(DamagedTables source, Storage target) {
+        this.source = source;
+        this.target = target;
+        this.writes = new BatchedWrites(target);
+    }
+
+    /**
+     * @param damaged a disposable copy of the damaged store
+     * @param isComplete false when entries of the copy may be missing or outdated anywhere
+     * @param target empty
+     * @return how many documents the target has
+     */
+    public static long run(
+            Storage damaged,
+            boolean isComplete,
+            Storage target,
+            StoreIdentity identity,
+            Randomness randomness,
+            SalvageReport report) {
+        String unfinished = DamagedTables.problemOf(() -> finishParts(damaged));
+        if (unfinished != null) {
+            report.loss("a large commit may be applied only in part: " + unfinished);
+        }
+        try (Snapshot snapshot = damaged.snapshot()) {
+            Metadata.Identity renewed = new Metadata.Identity(
+                    identity.databaseId(), identity.devicePublicKey(), GeneratedId.ofStore(randomness), 0);
+            return new Rebuild(new DamagedTables(snapshot, report), target)
+                    .all(renewed, isComplete && unfinished == null);
+        }
+    }
+
+    /** Tells newer values of a key from older ones: the commit of a record, of an eviction or of the head; else 0. */
+    public static long version(byte[] key, byte[] value) {
+        int at = key.length > 0 && key[0] == Keys.DOCUMENTS ? 1 : 0;
+        boolean hasCommit =
+                at == 1 || (key.length > 0 && key[0] == Keys.EVICTED) || Arrays.equals(key, Keys.meta(Keys.HEAD));
+        try {
+            return hasCommit && at < value.length ? new ByteReader(value, at, value.length).varint() : 0;
+        } catch (IbidException unreadable) { // the rebuild reports it
+            return 0;
+        }
+    }
+
+    private static void finishParts(Storage damaged) {
+        try (Snapshot snapshot = damaged.snapshot()) {
+            Metadata.Applying applying = Metadata.applying(snapshot);
+            // The entry of a finished commit comes back when its removal is lost.
+            if (applying == null || applying.commit() <= Metadata.head(snapshot).commit()) {
+                return;
+            }
+        }
+        Parts.recover(damaged);
+    }
+
+    private long all(Metadata.Identity identity, boolean isComplete) {
+        Metadata.putFormat(writes.batch());
+        writes.batch().put(Keys.meta(Keys.IDENTITY), identity.encode());
+        chain(head(isComplete));
+        dictionary(Keys.COLLECTION_NAMES, name -> name.length > 0);
+        dictionary(Keys.ACTORS, actor -> actor.length == Actor.LENGTH);
+        dictionary(Keys.STORES, store -> store.length == StoreId.LENGTH);
+        indexDefinitions();
+        copyOtherEntries();
+        writes.flush();
+        long documents;
+        try (Snapshot metadata = target.snapshot()) {
+            DocumentRebuild rebuild = new DocumentRebuild(source, Check.imageOf(metadata), writes);
+            documents = rebuild.run();
+            if (!isComplete) {
+                rebuild.reportMissing();
+            }
+        }
+        writes.flush();
+        dropWhatCheckRefuses();
+        return documents;
+    }
+
+    /** The stored head, or the newest commit of a document where that head may be outdated or is lost. */
+    private Metadata.Head head(boolean isComplete) {
+        Metadata.Head[] head = {Metadata.Head.NONE};
+        source.forEach(Keys.meta(Keys.HEAD), (key, value) -> head[0] = Metadata.Head.decode(new ByteReader(value)));
+        long[] newest = {head[0].commit()};
+        if (!isComplete || newest[0] == 0) {
+            for (byte table : List.of(Keys.DOCUMENTS, Keys.EVICTED)) {
+                source.forEach(
+                        new byte[] {table}, (key, value) -> newest[0] = Math.max(newest[0], version(key, value)));
+            }
+        }
+        return new Metadata.Head(newest[0], Metadata.Head.NONE.link(), head[0].hlc());
+    }
+
+    /** A new chain up to the head: no token names the new store id yet, so its links need not be the old ones. */
+    private void chain(Metadata.Head head) {
+        byte[] link = head.link();
+        for (long first = 0; first <= head.commit(); first += CommitChain.BLOCK) {
+            writes.flush(); // the first commit of a block reads the block before
+            try (Snapshot before = target.snapshot()) {
+                long last = Math.min(head.commit(), first + CommitChain.BLOCK - 1);
+                for (long commit = Math.max(1, first); commit <= last; commit++) {
+                    byte[] next = CommitChain.next(link, commit, head.hlc());
+                    CommitChain.append(writes.batch(), before, commit - 1, link, commit, next);
+                    link = next;
+                }
+            }
+        }
+        writes.batch().put(Keys.meta(Keys.HEAD), new Metadata.Head(head.commit(), link, head.hlc()).encode());
+    }
+
+    /** Copies a dictionary up to its first gap. Entries that use a later number are dropped as unreadable. */
+    private void dictionary(byte letter, Predicate<byte[]> isName) {
+        SortedSet<byte[]> names = new TreeSet<>(Arrays::compare);
+        source.forEach(Keys.meta(letter), (key, name) -> {
+            if (Arrays.equals(key, Keys.meta(letter, names.size() + 1)) && isName.test(name) && names.add(name)) {
+                writes.batch().put(key, name);
+            } else {
+                source.dropped(key, "its dictionary is damaged here or before");
+            }
+        });
+    }
+
+    private void indexDefinitions() {
+        source.forEach(Keys.meta(Keys.INDEXES), (key, value) -> {
+            int number = Keys.reader(key).skip(1).fixed32();
+            Corruption.check(number >= 1, key, "no index has this number");
+            if (!Index.decode(number, value).isDropped()) {
+                writes.batch().put(key, value);
+                writes.batch().put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(number));
+            }
+        });
+    }
+
+    private void copyOtherEntries() {
+        for (byte table : Keys.TABLES) {
+            if (!NOT_COPIED.contains(table)) {
+                source.forEach(new byte[] {table}, (key, value) -> {
+                    if (!isReference(key)) {
+                        writes.batch().put(key, value);
+                    }
+                });
+            }
+        }
+        source.forEach(new byte[] {Keys.META}, (key, value) -> {
+            if (key.length > 1 && !METADATA_NOT_COPIED.contains(key[1])) {
+                writes.batch().put(key, value);
+            }
+        });
+    }
+
+    private static boolean isReference(byte[] key) {
+        return key.length > 1 && key[0] == Keys.ATTACHMENTS && key[1] == Keys.REFERENCE;
+    }
+
+    /** The entries that were copied unread. Dropping one can leave others without their neighbour, hence the rounds. */
+    private void dropWhatCheckRefuses() {
+        for (boolean hasDropped = true; hasDropped; writes.flush()) {
+            hasDropped = false;
+            try (Snapshot snapshot = target.snapshot()) {
+                for (var fault : Check.problemsByKey(snapshot).entrySet()) {
+                    if (snapshot.get(fault.getKey()) != null) {
+                        writes.batch().remove(fault.getKey());
+                        source.dropped(fault.getKey(), fault.getValue());
+                        hasDropped = true;
+                    }
+                }
+            }
+        }
+    }
+
+    /** Forgets the contents of these attachments, so that they can be fetched again. The documents keep their tokens. */
+    public static void dropContents(Storage storage, List<String> ids) {
+        BatchedWrites writes = new BatchedWrites(storage);
+        byte[] from = Keys.attachments(Keys.BLOB_HEAD);
+        try (Snapshot snapshot = storage.snapshot();
+                Cursor cursor = snapshot.scan(from, Keys.attachments(Keys.REFERENCE), false)) {
+            while (cursor.next()) {
+                if (ids.contains(BlobTable.idOf(cursor.key()).toString())) {
+                    writes.batch().remove(cursor.key());
+                }
+            }
+        }
+        writes.flush();
+    }
+}

@@ -1,0 +1,101 @@
+package io.ibid.peer.rocksdb;
+
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+
+/** Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. One use. */
+final class TableSalvage {
+    /** How far beyond the length of the last key the search for the next readable block tells keys apart. */
+    private static final int SEARCH_BYTES = 64;
+
+    private final SstFileReader reader;
+    private final ReadOptions reading;
+
+    private TableSalvage(SstFileReader reader, ReadOptions reading) {
+        this.reader = reader;
+        this.reading = reading;
+    }
+
+    /**
+     * Hands on each readable key with its value, in order.
+     *
+     * @return how many damaged blocks were skipped
+     * @throws RocksDBException when the file is missing or its index is unreadable
+     */
+    static int read(Path file, Options options, BiConsumer<byte[], byte[]> entry) throws RocksDBException {
+        try (SstFileReader reader = new SstFileReader(options);
+                ReadOptions reading = new ReadOptions()) {
+            reader.open(file.toString());
+            return new TableSalvage(reader, reading).readAll(entry);
+        }
+    }
+
+    private int readAll(BiConsumer<byte[], byte[]> entry) {
+        int damagedBlocks = 0;
+        byte[] reached = {};
+        while (reached != null) {
+            String failure;
+            try (SstFileReaderIterator entries = iteratorAt(reached)) {
+                for (; entries.isValid(); entries.next()) {
+                    reached = entries.key();
+                    entry.accept(reached, entries.value());
+                }
+                failure = failureOf(entries);
+            }
+            if (failure == null) {
+                break;
+            }
+            damagedBlocks++;
+            reached = keyBehind(failure, reached);
+        }
+        return damagedBlocks;
+    }
+
+    /**
+     * The first key behind a damaged block; null when it is the last block. RocksDB does not tell where the block ends, but its error
+     * names the block's offset: so this bisects for the first key whose seek does not fail with that same error.
+     *
+     * @param reached a key before the block or in it
+     */
+    private byte @Nullable [] keyBehind(String failure, byte[] reached) {
+        KeyNumbers keys = new KeyNumbers(reached.length + SEARCH_BYTES);
+        BigInteger inside = keys.number(reached);
+        BigInteger behind = keys.last();
+        for (BigInteger middle = KeyNumbers.middle(inside, behind);
+                !middle.equals(inside);
+                middle = KeyNumbers.middle(inside, behind)) {
+            try (SstFileReaderIterator entries = iteratorAt(keys.key(middle))) {
+                if (failure.equals(failureOf(entries))) {
+                    inside = middle;
+                } else {
+                    behind = middle;
+                }
+            }
+        }
+        return behind.equals(keys.last()) ? null : keys.key(behind);
+    }
+
+    /** A new one for each seek: an iterator that has failed once can report that failure again at a sound block. */
+    private SstFileReaderIterator iteratorAt(byte[] key) {
+        SstFileReaderIterator entries = reader.newIterator(reading);
+        entries.seek(key);
+        return entries;
+    }
+
+    /** Why the last move failed; null when it did not. */
+    private static @Nullable String failureOf(SstFileReaderIterator entries) {
+        try {
+            entries.status();
+            return null;
+        } catch (RocksDBException damaged) {
+            return String.valueOf(damaged.getMessage());
+        }
+    }
+}

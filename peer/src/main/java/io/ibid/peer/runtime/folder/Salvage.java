@@ -1,0 +1,155 @@
+package io.ibid.peer.runtime.folder;
+
+import io.ibid.core.attachment.ContentCheck;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.check.Rebuild;
+import io.ibid.core.store.check.SalvageReport;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.rocksdb.StorageSalvage;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Replaces the store of a damaged folder with a new one that holds what is whole. One use.
+ *
+ * <p>Nothing is deleted: the old store moves to {@code ibid_damaged-N}, together with links to the attachment files. The new store is built
+ * beside the old one and takes its place last, so a salvage that fails or is killed can be run again.
+ */
+public final class Salvage {
+    private static final String STORE = "ditto_store";
+    private static final String ATTACHMENTS = "ditto_attachments";
+    private static final String KEPT_PREFIX = "ibid_damaged-";
+
+    /** Holds the copy of what is readable, and the store that is built from it. */
+    private static final String WORK = "ibid_salvage";
+
+    /**
+     * @param documents how many the new store has
+     * @param losses sentences about what was dropped; empty when only derived data was wrong
+     * @param kept the directory with the damaged files
+     */
+    public record Outcome(long documents, List<String> losses, Path kept) {}
+
+    private final Path folder;
+    private final Path store;
+    private final Path work;
+
+    private Salvage(Path folder) {
+        this.folder = folder;
+        this.store = folder.resolve(STORE);
+        this.work = folder.resolve(WORK);
+    }
+
+    /** @throws IbidException as {@link Inspection#run}, but {@code store/corrupt} only for the device key and for a store that is gone */
+    public static Outcome run(Path folder, String databaseId) {
+        try (DirectoryLock lock = DirectoryLock.acquire(folder)) {
+            FormatMarker.check(folder, databaseId);
+            DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"));
+            key.check();
+            return new Salvage(folder).replaceStore(new StoreIdentity(databaseId, key.publicPoint()));
+        } catch (IOException | UncheckedIOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot salvage " + folder + ": " + e, e);
+        }
+    }
+
+    private Outcome replaceStore(StoreIdentity identity) throws IOException {
+        requireStore();
+        FileTree.delete(work);
+        Path kept = keptDirectory(lastKeptNumber() + 1);
+        FileTree.create(kept);
+        Outcome outcome;
+        try (SalvageFiles report = new SalvageFiles(kept)) {
+            outcome = new Outcome(rebuild(identity, report), report.summary(), kept);
+            linkAttachments(kept.resolve(ATTACHMENTS));
+        } catch (IOException | RuntimeException e) {
+            FileTree.delete(work);
+            FileTree.delete(kept);
+            throw e;
+        }
+        DurableFile.move(store, kept.resolve(STORE));
+        DurableFile.move(work.resolve(STORE), store);
+        FileTree.delete(work);
+        return outcome;
+    }
+
+    /** A salvage that was killed between its two moves has left no store in place: it starts again from the old one. */
+    private void requireStore() throws IOException {
+        Path moved = keptDirectory(lastKeptNumber()).resolve(STORE);
+        if (!Files.exists(store) && Files.exists(work.resolve(STORE)) && Files.exists(moved)) {
+            DurableFile.move(moved, store);
+        }
+        if (!Files.isDirectory(store)) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "Cannot salvage " + folder + ": " + STORE + " is gone; restore it from a backup");
+        }
+    }
+
+    private Path keptDirectory(int number) {
+        return folder.resolve(KEPT_PREFIX + number);
+    }
+
+    private int lastKeptNumber() {
+        int number = 0;
+        while (Files.exists(keptDirectory(number + 1))) {
+            number++;
+        }
+        return number;
+    }
+
+    private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
+        try (Storage readable = RocksStorage.scratch(work.resolve("readable"));
+                Storage rebuilt = new RocksStorage(work.resolve(STORE), Profile.SMALL)) {
+            boolean isComplete = new StorageSalvage(store, readable, Rebuild::version, report::loss).run();
+            long documents = Rebuild.run(readable, isComplete, rebuilt, identity, new SecureRandomness(), report);
+            dropDamagedContents(rebuilt, report);
+            return documents;
+        }
+    }
+
+    private void dropDamagedContents(Storage rebuilt, SalvageReport report) {
+        FileBlobs blobs = new FileBlobs(folder.resolve(ATTACHMENTS));
+        BlobTable table = new BlobTable(rebuilt);
+        for (List<Finding> findings = ContentCheck.run(table, blobs);
+                !findings.isEmpty();
+                findings = ContentCheck.run(table, blobs)) {
+            findings.forEach(
+                    finding -> report.loss("dropped the attachment " + finding.key() + ": " + finding.problem()));
+            Rebuild.dropContents(rebuilt, findings.stream().map(Finding::key).toList());
+        }
+    }
+
+    /** The next opening deletes the files that the new store has lost track of. */
+    private void linkAttachments(Path to) throws IOException {
+        Path attachments = folder.resolve(ATTACHMENTS);
+        if (!Files.isDirectory(attachments)) {
+            return;
+        }
+        FileTree.create(to);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(attachments, Files::isRegularFile)) {
+            for (Path file : files) {
+                Path link = to.resolve(file.getFileName().toString());
+                try {
+                    Files.createLink(link, file);
+                } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
+                    Files.copy(file, link);
+                }
+            }
+        }
+        DurableDirectory.sync(to);
+    }
+}

@@ -1,0 +1,251 @@
+package io.ibid.peer.runtime.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.OpenDatabase;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The real storage against a map, under tiny thresholds, and both sides of each {@link DiskThreshold}. */
+@Tag("slow")
+class DiskThresholdTest {
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 100 : 6;
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+
+    @TempDir
+    private Path temporary;
+
+    @Test
+    void every_threshold_is_met_from_both_sides_and_no_result_changes() throws Exception {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Tuning tuning = seed == 0 ? smallest() : Tuning.tiny(seed);
+            try (Tuning.Scope scope = tuning.recordingTo(coverage).install()) {
+                liveThrough(temporary.resolve("seed-" + seed), new Random(seed));
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + " with " + tuning, e);
+            }
+        }
+        deadDataIsReclaimedByTheTimerOnceWritesPause();
+        deadDataIsReclaimedAtClose();
+        findingsAndLossesAreBounded();
+        aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull();
+        assertThat(coverage.gaps(DiskThreshold.values())).isEmpty();
+    }
+
+    private Tuning smallest() {
+        Tuning tuning = Tuning.production().recordingTo(coverage);
+        for (DiskThreshold threshold : DiskThreshold.values()) {
+            tuning = tuning.with(threshold, threshold.range().tinyMin());
+        }
+        return tuning;
+    }
+
+    /** Three lives, each of which ends in a clean close or in a crash. */
+    private static void liveThrough(Path root, Random random) throws Exception {
+        SortedMap<Integer, byte[]> model = new TreeMap<>();
+        Path directory = root.resolve("first");
+        for (int life = 0; life < 3; life++) {
+            Storage storage = new RocksStorage(directory, Profile.SMALL);
+            assertHolds(storage, model);
+            work(storage, model, random);
+            assertHolds(storage, model);
+            storage.sync();
+            Path crashed = root.resolve("crash-" + life);
+            boolean crashes = random.nextBoolean();
+            if (crashes) {
+                copyAtRest(directory, crashed);
+            }
+            storage.close();
+            directory = crashes ? crashed : directory;
+        }
+        try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            assertHolds(storage, model);
+        }
+    }
+
+    private static void work(Storage storage, SortedMap<Integer, byte[]> model, Random random) {
+        SortedMap<Integer, byte[]> earlier = new TreeMap<>(model);
+        try (Snapshot held = storage.snapshot()) {
+            for (int step = 0; step < 80; step++) {
+                storage.write(nextBatch(model, random));
+                if (random.nextInt(3) == 0) {
+                    storage.sync();
+                }
+            }
+            assertHolds(held, earlier);
+        }
+    }
+
+    /** Odd keys are put once and removed once; even keys are overwritten. */
+    private static Batch nextBatch(SortedMap<Integer, byte[]> model, Random random) {
+        Batch batch = new Batch();
+        for (int operations = 1 + random.nextInt(12); operations > 0; operations--) {
+            int key = random.nextInt(200);
+            if (key % 2 == 1 && model.remove(key) != null) {
+                batch.removeOnce(key(key));
+            } else if (key % 2 == 0 && random.nextInt(3) == 0) {
+                model.remove(key);
+                batch.remove(key(key));
+            } else {
+                byte[] value = new byte[random.nextInt(random.nextInt(60) == 0 ? 150_000 : 2_000)];
+                random.nextBytes(value);
+                model.put(key, value);
+                batch.put(key(key), value);
+            }
+        }
+        return batch;
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(4).putInt(number).array();
+    }
+
+    private static void assertHolds(Storage storage, SortedMap<Integer, byte[]> model) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            assertHolds(snapshot, model);
+        }
+    }
+
+    private static void assertHolds(Snapshot snapshot, SortedMap<Integer, byte[]> model) {
+        try (Cursor cursor = snapshot.scan(new byte[0], null, false)) {
+            for (Map.Entry<Integer, byte[]> entry : model.entrySet()) {
+                assertThat(cursor.nextKey()).isEqualTo(key(entry.getKey()));
+                assertThat(Arrays.equals(cursor.value(), entry.getValue()))
+                        .as("value of %d", entry.getKey())
+                        .isTrue();
+            }
+            assertThat(cursor.next()).isFalse();
+        }
+    }
+
+    /** Copies until no background work has changed the directory meanwhile: then the copy is what a kill leaves. */
+    private static void copyAtRest(Path directory, Path to) throws IOException {
+        while (!tryCopy(directory, to)) {
+            FileTree.delete(to);
+        }
+    }
+
+    private static boolean tryCopy(Path directory, Path to) throws IOException {
+        try {
+            List<String> before = listing(directory);
+            Folders.copy(directory, to);
+            return listing(directory).equals(before);
+        } catch (NoSuchFileException | UncheckedIOException deletedMeanwhile) {
+            return false;
+        }
+    }
+
+    private static List<String> listing(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            List<String> lines = new ArrayList<>();
+            for (Path file : files.sorted().toList()) {
+                lines.add(file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file));
+            }
+            return lines;
+        }
+    }
+
+    private static void put(Storage storage, int from, int to, int valueBytes) {
+        Batch batch = new Batch();
+        for (int key = from; key < to; key++) {
+            batch.put(key(key), new byte[valueBytes]);
+        }
+        storage.write(batch);
+        storage.sync();
+    }
+
+    /** The data is dead while a snapshot still sees it; no write follows the snapshot's end. */
+    private void deadDataIsReclaimedByTheTimerOnceWritesPause() throws Exception {
+        Path directory = temporary.resolve("timer");
+        try (Tuning.Scope scope = smallest().install();
+                Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            put(storage, 0, 400, 5_000);
+            try (Snapshot held = storage.snapshot()) {
+                put(storage, 40, 400, 1);
+                Thread.sleep(300);
+                assertThat(held.get(key(399))).hasSize(5_000);
+            }
+            Folders.awaitAtMost(directory, 500_000);
+        }
+    }
+
+    private void deadDataIsReclaimedAtClose() {
+        Path directory = temporary.resolve("close");
+        Tuning patient = smallest()
+                .with(DiskThreshold.JOURNAL_PREALLOCATION_BYTES, 1 << 20)
+                .with(DiskThreshold.RECLAIM_DELAY_MS, Long.MAX_VALUE)
+                .with(DiskThreshold.RECLAIM_AT_CLOSE_MS, 60_000);
+        try (Tuning.Scope scope = patient.install();
+                Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            put(storage, 0, 400, 5_000);
+            put(storage, 40, 400, 1);
+        }
+        assertThat(Folders.bytes(directory)).isLessThan(500_000);
+    }
+
+    private void findingsAndLossesAreBounded() throws IOException {
+        DatabaseOptions options = DatabaseOptions.peer(temporary.resolve("findings"), "t");
+        try (OpenDatabase database = OpenDatabase.open(options)) {
+            Folders.fill(database, "c", 20, 10);
+        }
+        try (Storage storage = new RocksStorage(options.directory().resolve("ditto_store"), Profile.SMALL)) {
+            Batch batch = new Batch();
+            for (long id = 0; id < 5; id++) {
+                batch.put(Keys.document(1, DocumentId.of(Value.of(id))), new byte[1]);
+            }
+            storage.write(batch);
+        }
+        try (Tuning.Scope scope =
+                smallest().with(DiskThreshold.CHECK_FINDINGS, 3).install()) {
+            assertThat(Inspection.run(options)).hasSize(3);
+            Salvage.Outcome outcome = Salvage.run(options.directory(), "t");
+            assertThat(outcome.documents()).isEqualTo(15);
+            assertThat(outcome.losses()).hasSize(4).last().asString().startsWith("7 more losses");
+            assertThat(Files.readAllLines(outcome.kept().resolve("report.txt"))).hasSize(10);
+            assertThat(Inspection.run(options)).isEmpty();
+        }
+    }
+
+    private void aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull() throws IOException {
+        for (long fullBelow : new long[] {0, Long.MAX_VALUE}) {
+            Path directory = temporary.resolve("full-" + fullBelow);
+            Tuning tuning = Tuning.production().with(DiskThreshold.DISK_FULL_BYTES, fullBelow);
+            try (Tuning.Scope scope = tuning.recordingTo(coverage).install();
+                    Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+                Files.createDirectory(directory.resolve("journal-1.wal")); // in the way of the file
+                assertThatThrownBy(() -> put(storage, 0, 1, 1))
+                        .satisfies(e -> assertThat(e.getMessage().contains("the disk is full"))
+                                .isEqualTo(fullBelow > 0));
+            }
+        }
+    }
+}

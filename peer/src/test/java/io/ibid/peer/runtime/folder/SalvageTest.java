@@ -1,0 +1,340 @@
+package io.ibid.peer.runtime.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.OpenDatabase;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each kind of damage is reported, and a salvage leaves a whole store with all that was readable. */
+@Tag("slow")
+@Timeout(180)
+class SalvageTest {
+    private static final String ID = "demo";
+    private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";
+
+    @TempDir
+    private Path temporary;
+
+    private Path folder() {
+        return temporary.resolve("damaged");
+    }
+
+    private Path store() {
+        return folder().resolve("ditto_store");
+    }
+
+    private static OpenDatabase open(Path folder) {
+        return OpenDatabase.open(DatabaseOptions.peer(folder, ID));
+    }
+
+    private List<String> rows(String query) {
+        try (OpenDatabase database = open(folder())) {
+            return Folders.run(database, query);
+        }
+    }
+
+    /** Salvages, and asserts that the result is whole and that every old file is kept. */
+    private Salvage.Outcome salvage() throws IOException {
+        SortedMap<String, Integer> before = fingerprints(store());
+        Salvage.Outcome outcome = Salvage.run(folder(), ID);
+        assertThat(fingerprints(outcome.kept().resolve("ditto_store"))).isEqualTo(before);
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
+        return outcome;
+    }
+
+    private static SortedMap<String, Integer> fingerprints(Path directory) throws IOException {
+        SortedMap<String, Integer> files = new TreeMap<>();
+        for (Path file : files(directory, "")) {
+            files.put(file.getFileName().toString(), Arrays.hashCode(Files.readAllBytes(file)));
+        }
+        return files;
+    }
+
+    private static List<Path> files(Path directory, String part) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.getFileName().toString().contains(part))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void flipBit(Path file, long at) throws IOException {
+        try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            content.seek(at);
+            int old = content.read();
+            content.seek(at);
+            content.write(old ^ 1);
+        }
+    }
+
+    private static void cut(Path file, long length) throws IOException {
+        try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            content.setLength(length);
+        }
+    }
+
+    private void assertCorrupt(Path file) {
+        assertThatThrownBy(() -> Inspection.run(DatabaseOptions.peer(folder(), ID)))
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_CORRUPT))
+                .hasMessageContaining(file.getFileName().toString())
+                .hasMessageContaining("check --salvage");
+    }
+
+    // ---- the journal
+
+    /** Leaves what a process leaves that is killed after 100 inserts, and returns its journal. */
+    private Path killedAfterInserts() throws IOException {
+        try (OpenDatabase database = open(temporary.resolve("running"))) {
+            for (int i = 0; i < 100; i++) {
+                Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': " + i + ", 'n': " + i + "})");
+            }
+            Folders.copy(temporary.resolve("running"), folder());
+        }
+        return store().resolve("journal-1.wal");
+    }
+
+    @Test
+    void a_short_journal_keeps_its_beginning() throws IOException {
+        Path journal = killedAfterInserts();
+        cut(journal, 8192);
+        assertCorrupt(journal);
+        assertThat(salvage().losses()).anyMatch(loss -> loss.contains("journal-1.wal has lost its end"));
+        List<String> rows = rows(ALL);
+        assertThat(rows).hasSizeBetween(5, 16);
+        assertThat(rows.getLast()).contains(":" + (rows.size() - 1) + ",");
+    }
+
+    @Test
+    void damage_behind_the_last_commit_loses_nothing() throws IOException {
+        Path journal = killedAfterInserts();
+        flipBit(journal, Files.size(journal) - 1);
+        assertCorrupt(journal);
+        assertThat(salvage().documents()).isEqualTo(100);
+        assertThat(rows(ALL)).hasSize(100);
+    }
+
+    @Test
+    void a_missing_journal_is_named() throws IOException {
+        Path journal = killedAfterInserts();
+        Files.delete(journal);
+        assertCorrupt(journal);
+        assertThat(salvage().losses()).contains("the file journal-1.wal is missing");
+        assertThat(rows(ALL)).isEmpty();
+    }
+
+    @Test
+    void a_remote_peer_gives_back_the_lost_commits_and_takes_new_ones() throws Exception {
+        try (OpenDatabase other = open(null)) {
+            other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
+            other.startSync(List.of("127.0.0.1:0"), List.of());
+            try (OpenDatabase database = open(folder())) {
+                Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': 0, 'n': 0})");
+                for (int i = 1; i < 40; i++) {
+                    Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': " + i + ", 'n': 1})");
+                    Folders.run(database, "UPDATE c SET n = n + 1 WHERE _id = 0");
+                }
+                database.startSync(List.of(), other.listening());
+                awaitRows(other, Folders.run(database, ALL));
+                database.stopSync();
+                Folders.copy(store(), temporary.resolve("killed"));
+            }
+            FileTree.delete(store());
+            Files.move(temporary.resolve("killed"), store());
+            flipBit(store().resolve("journal-1.wal"), 10_000);
+            assertThat(salvage().losses()).anyMatch(loss -> loss.contains("bytes follow it"));
+            try (OpenDatabase database = open(folder())) {
+                assertThat(Folders.run(database, ALL)).hasSizeLessThan(40);
+                Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': 40, 'n': 2})");
+                List<String> expected = new ArrayList<>(Folders.run(other, ALL));
+                expected.add("{\"_id\":40,\"n\":2}");
+                database.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
+                database.startSync(List.of(), other.listening());
+                awaitRows(database, expected);
+                awaitRows(other, expected);
+            }
+        }
+    }
+
+    private static void awaitRows(OpenDatabase database, List<String> expected) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!Folders.run(database, ALL).equals(expected) && System.nanoTime() < deadlineNs) {
+            Thread.sleep(20);
+        }
+        assertThat(Folders.run(database, ALL)).isEqualTo(expected);
+    }
+
+    // ---- SST files
+
+    /** 300 documents of 1 kB with an index, in one SST file, which is returned. */
+    private Path closedWithOneTable() throws IOException {
+        try (OpenDatabase database = open(folder())) {
+            Folders.run(database, "CREATE INDEX by_n ON c (n)");
+            Folders.fill(database, "c", 300, 1_000);
+        }
+        return files(store(), ".sst").getFirst();
+    }
+
+    @Test
+    void damaged_blocks_cost_their_own_documents_only_and_each_is_named() throws IOException {
+        Path table = closedWithOneTable();
+        for (long at : new long[] {100, 100_000, 120_000, 200_000}) {
+            flipBit(table, at);
+        }
+        assertCorrupt(table);
+        Salvage.Outcome outcome = salvage();
+        List<String> rows = rows("SELECT _id FROM c WHERE n >= 0");
+        assertThat(rows)
+                .as("%s", outcome.losses())
+                .hasSize((int) outcome.documents())
+                .hasSizeBetween(300 - 4 * 8, 296);
+        for (int i = 0; i < 300; i++) {
+            assertThat(outcome.losses().contains("lost the document " + i + " of c"))
+                    .as("document %d in %s", i, outcome.losses())
+                    .isNotEqualTo(rows.contains("{\"_id\":" + i + "}"));
+        }
+    }
+
+    @Test
+    void documents_whose_dictionaries_are_lost_are_rescued_as_json() throws IOException {
+        Path table = closedWithOneTable();
+        String content = Files.readString(table, StandardCharsets.ISO_8859_1);
+        flipBit(table, content.lastIndexOf("ibid"));
+        Salvage.Outcome outcome = salvage();
+        assertThat(Files.readAllLines(outcome.kept().resolve("rescued-1.jsonl")))
+                .hasSize(300)
+                .anyMatch(line -> line.startsWith("{\"_id\":7,\"body\":\"7-xxx"));
+        assertThat(outcome.losses().getLast()).contains("rescued-1.jsonl");
+    }
+
+    /** Two SST files, of which the second one updates, deletes and evicts. Returns the rows at the end. */
+    private List<String> closedWithTwoTables() throws Exception {
+        closedWithOneTable();
+        rows("INSERT INTO other DOCUMENTS ({'_id': 1})");
+        try (OpenDatabase database = open(folder())) {
+            // Two new files are merged at once; a third one stays beside the result.
+            while (files(store(), ".sst").size() > 1) {
+                Thread.sleep(10);
+            }
+            Folders.run(database, "UPDATE c SET n = -1 WHERE _id < 10");
+            Folders.run(database, "DELETE FROM c WHERE _id = 20");
+            Folders.run(database, "EVICT FROM c WHERE _id = 30");
+            return Folders.run(database, ALL);
+        }
+    }
+
+    @Test
+    void without_the_manifest_the_newest_versions_are_found() throws Exception {
+        List<String> expected = closedWithTwoTables();
+        Path manifest = files(store(), "MANIFEST").getLast();
+        cut(manifest, 30);
+        assertCorrupt(manifest);
+        assertThat(salvage().documents()).isEqualTo(299);
+        assertThat(rows(ALL)).isEqualTo(expected);
+    }
+
+    @Test
+    void a_lost_file_hides_nothing_of_the_others() throws Exception {
+        closedWithTwoTables();
+        List<Path> tables = files(store(), ".sst");
+        assertThat(tables).hasSize(2);
+        Files.delete(tables.getLast());
+        assertCorrupt(tables.getLast());
+        assertThat(salvage().losses().getFirst())
+                .contains("dropped the file " + tables.getLast().getFileName());
+        assertThat(rows("SELECT _id FROM c WHERE n >= 0")).hasSize(300);
+    }
+
+    // ---- entries
+
+    private void plant(Consumer<Batch> fault) {
+        try (Storage storage = new RocksStorage(store(), Profile.SMALL)) {
+            Batch batch = new Batch();
+            fault.accept(batch);
+            storage.write(batch);
+        }
+    }
+
+    private static DocumentId id(long number) {
+        return DocumentId.of(Value.of(number));
+    }
+
+    @Test
+    void unreadable_entries_are_dropped_and_derived_ones_rebuilt() throws Exception {
+        List<String> expected = new ArrayList<>(closedWithTwoTables());
+        plant(batch -> {
+            batch.put(Keys.document(1, id(5)), new byte[] {64, 1, 2});
+            batch.put(Keys.change(1, 1, id(999)), new byte[2]);
+            batch.put(Keys.meta(Keys.COUNT, 1), new byte[] {7, 0});
+            batch.put(Keys.meta(Keys.LEASE), new byte[] {1, 1});
+            batch.put(Keys.acknowledgement(new byte[33]), new byte[1]);
+            batch.put(new byte[] {Keys.INDEX_ENTRIES, 1, 0x50}, new byte[0]);
+            batch.remove(Keys.chainEntry(1));
+        });
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).hasSizeGreaterThan(6);
+        assertThat(salvage().losses()).hasSize(4).anyMatch(loss -> loss.startsWith("dropped the document 5 of c"));
+        expected.remove(5);
+        assertThat(rows(ALL)).isEqualTo(expected);
+        assertThat(rows("SELECT _id FROM c WHERE n = -1")).hasSize(9);
+    }
+
+    /** The first release wrote this folder through a cache that served outdated records. */
+    @Test
+    void a_store_that_the_first_release_has_left_inconsistent_is_repaired_without_loss() throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(SalvageTest.class.getResourceAsStream("stale-cache.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = folder().resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID)))
+                .extracting(Finding::table)
+                .contains("changes", "metadata");
+        List<String> documents = rows(ALL);
+        assertThat(salvage().losses()).isEmpty();
+        assertThat(rows(ALL)).isEqualTo(documents).hasSize(3);
+        assertThat(rows("SELECT COUNT(*) AS n FROM c")).containsExactly("{\"n\":3}");
+    }
+
+    @Test
+    void a_salvage_that_was_killed_between_its_two_moves_can_be_run_again() throws IOException {
+        closedWithOneTable();
+        Files.createDirectories(folder().resolve("ibid_salvage/ditto_store"));
+        Files.move(
+                store(),
+                Files.createDirectory(folder().resolve("ibid_damaged-1")).resolve("ditto_store"));
+        assertThat(Salvage.run(folder(), ID).documents()).isEqualTo(300);
+        assertThat(folder().resolve("ibid_salvage")).doesNotExist();
+    }
+}
