@@ -126,7 +126,8 @@ public final class DittoSync {
      * @param query may name values as {@code :name}; the same query may be subscribed to several times, each ends by itself
      * @param arguments the values by their names, as {@link DittoStore#executeRaw(String, Map)} takes them; null: none
      * @return ends it when closed; until then it goes on, over stops of sync too, whether or not anybody keeps this object
-     * @throws DittoException {@code query/unsupported} for any other query, {@code query/invalid}, {@code query/parameter} and {@code
+     * @throws DittoException {@code query/unsupported} for any other query and beyond the limits of subscriptions (4,094 different ones,
+     *     1,000,000 bytes each, 4 MiB together), {@code query/invalid}, {@code query/parameter} and {@code
      *     query/arguments-invalid} as a statement has them, {@code store/closed}
      */
     public DittoSyncSubscription registerSubscription(String query, @Nullable Map<String, ?> arguments)

@@ -173,7 +173,7 @@ public final class World {
                 schedule.play(new Stage(this, oracle, random.split()));
             }
             calm();
-            time.runUntil(time.nowUs() + plan.traffic().calmMs() * 1_000);
+            time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
             secrets.check();
             if (schedule == null) {
                 seen.requireNobodyAccused();

@@ -1,6 +1,7 @@
 package io.ibid.simulation;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.util.Collections;
 import java.util.List;
@@ -98,6 +99,11 @@ record WorldPlan(
     /** Whether folders are put back to backups by chance: in a third of the worlds that have thresholds of their own. */
     boolean restoresFolders() {
         return tuning != null && seed % 3 == 0;
+    }
+
+    /** How long peers have to agree in the end. A restored server is a new store, and peers first wait for a backfill of the former one. */
+    long calmMs() {
+        return traffic.calmMs() + (restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0);
     }
 
     boolean changesWishes() {

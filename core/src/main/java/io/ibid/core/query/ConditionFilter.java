@@ -12,6 +12,7 @@ import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A bound condition on one row. Immutable: each test has a scope of its own. */
 final class ConditionFilter implements RowFilter {
@@ -19,11 +20,15 @@ final class ConditionFilter implements RowFilter {
     private final Scope.Layout layout;
     private final Value[] parameters;
 
+    /** Shared by all tests, so that a list of an IN is sorted once and not for each row. */
+    private final @Nullable Object[] caches;
+
     /** Compiles the condition and takes its arguments; they must be there. */
     ConditionFilter(Expression bound, String text, Value.Struct arguments) {
         Compiler compiler = new Compiler(text, new Warnings());
         condition = compiler.compile(bound);
         layout = compiler.layout(1);
+        caches = new Object[layout.caches()];
         parameters = new Value[compiler.parameters().size()];
         int slot = 0;
         for (Map.Entry<String, Integer> parameter : compiler.parameters().entrySet()) {
@@ -47,7 +52,7 @@ final class ConditionFilter implements RowFilter {
     /** A condition that cannot be evaluated within {@link FilterLimits} does not hold. */
     @Override
     public boolean matches(Row row) {
-        Scope scope = new Scope(layout, parameters, new FilterLimits());
+        Scope scope = new Scope(layout, parameters, new FilterLimits(), caches);
         scope.rows[0] = row;
         try {
             return condition.holds(scope);

@@ -17,12 +17,15 @@ import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -51,6 +54,8 @@ public final class SubscriptionQuery implements RowFilter {
     private final String canonicalText;
     private final Value.Struct arguments;
     private final byte[] canonicalArguments;
+    private final int sizeBytes;
+    private volatile Value.@Nullable Binary digest;
     private final @Nullable ConditionFilter condition;
     private final FieldUse read;
     private final List<String> warnings;
@@ -68,6 +73,7 @@ public final class SubscriptionQuery implements RowFilter {
         this.canonicalText = canonicalText;
         this.arguments = arguments;
         this.canonicalArguments = Cbor.encode(arguments);
+        this.sizeBytes = canonicalText.getBytes(StandardCharsets.UTF_8).length + canonicalArguments.length;
         this.condition = condition;
     }
 
@@ -185,7 +191,7 @@ public final class SubscriptionQuery implements RowFilter {
             });
         }
 
-        private String head(Term term) {
+        private static String head(Term term) {
             StringBuilder head = new StringBuilder(term.typing().strict() ? STRICT_HEAD : "");
             head.append("SELECT * FROM ");
             boolean typed = !term.typing().declared().isEmpty();
@@ -279,6 +285,30 @@ public final class SubscriptionQuery implements RowFilter {
 
     public String canonicalText() {
         return canonicalText;
+    }
+
+    /** The canonical text without its condition. */
+    public String unfilteredText() {
+        return Making.head(term);
+    }
+
+    /** The bytes of the canonical text and the arguments, as other peers are sent them. */
+    public int sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** The SHA-256 of the canonical text and the arguments. */
+    public Value digest() {
+        Value.Binary known = digest;
+        if (known == null) {
+            known = new Value.Binary(Sha256.digest()
+                    .digest(new ByteWriter()
+                            .text(canonicalText)
+                            .bytes(canonicalArguments)
+                            .toByteArray()));
+            digest = known;
+        }
+        return known;
     }
 
     /** What tells it from all queries that do not mean the same, for people: the canonical text, and the arguments if there are any. */

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * with DELETE, while it runs. What the application around the database has asked for stays until the application cancels it. Any thread.
  */
 final class StatedSubscriptions implements SystemCollection {
-    private static final int STATED_MAX = 4_096;
-
     private final Subscriptions subscriptions;
     private final Partners partners;
     private final Timers timers;
@@ -76,10 +74,9 @@ final class StatedSubscriptions implements SystemCollection {
         if (!row.get("_id").equals(Value.MISSING) && !row.get("_id").equals(Value.of(id))) {
             throw refused("the _id of a subscription is made of its query and args, leave it out");
         }
-        if (stated.size() >= STATED_MAX) {
-            throw refused("there are " + STATED_MAX + " subscriptions already");
-        }
+        subscriptions.quota().acquire(query);
         if (stated.putIfAbsent(id, query) != null) {
+            subscriptions.quota().release(query);
             if (policy == Target.Conflict.FAIL) {
                 throw refused(
                         "Identifier conflict on document " + Json.write(Value.of(id)) + ": using FAIL conflict policy");
@@ -134,6 +131,7 @@ final class StatedSubscriptions implements SystemCollection {
         }
         leaving.add(name);
         onLoop(() -> subscriptions.remove(query));
+        subscriptions.quota().release(query);
         timers.after(0, () -> leaving.remove(name));
         return true;
     }

@@ -89,7 +89,7 @@ public final class SyncEngine {
         this.env = env;
         this.published = published;
         this.writer = writer;
-        this.access = new ScopedAccess(access, config.isServer());
+        this.access = new ScopedAccess(access, config.peerKey(), config.isServer());
         this.ablation = ablation;
         this.degradations = new Degradations(config.peerKey());
         this.scratch = new Scratch(env.scratch(), env.offload(), config);

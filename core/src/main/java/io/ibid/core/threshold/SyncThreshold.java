@@ -77,6 +77,12 @@ public enum SyncThreshold implements Threshold {
     SUBSCRIPTIONS(Range.limit(4_096)),
     /** The longest text of a subscription. */
     SUBSCRIPTION_TEXT_CHARS(Range.limit(64 << 10)),
+    /** The text and the arguments of one subscription, which must fit into a frame beside other messages. */
+    SUBSCRIPTION_BYTES(Range.limit(1_000_000)),
+    /** The texts and arguments of all subscriptions of a database, which every session starts by sending. */
+    ALL_SUBSCRIPTIONS_BYTES(Range.limit(4 << 20)),
+    /** The largest query that resume tokens name in full; they keep a hash of a larger one. */
+    QUERY_KEY_BYTES(Range.tunable(1 << 10, 20, 50)),
     /** Cancelled queries whose position a resume token keeps. */
     PARKED_QUERIES(Range.tunable(256, 0, 2)),
     /** How long a resume token keeps the position of a cancelled query. */
@@ -110,6 +116,8 @@ public enum SyncThreshold implements Threshold {
     BACKLOG_STEP_DOCUMENTS(Range.tunable(64, 1, 4)),
     /** Commits that may wait to be matched against subscriptions; each holds a snapshot. */
     BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
+    /** Documents that a lane remembers by name: those that left a query, those that entered one, and those sent out of turn, each. */
+    TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
     /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
@@ -144,9 +152,9 @@ public enum SyncThreshold implements Threshold {
     /** How long one unit may keep the staging area full. */
     STAGING_FULL_MS(Range.limit(60_000)),
     /** Staged entries that one batch removes from the scratch storage. */
-    STAGING_REMOVALS(Range.tunable(10_000, 1, 8)),
+    STAGING_REMOVALS(Range.tunable(10_000, 8, 16)),
     /** The longest base delay for which a receiver waits for a change that it knows only by a digest. */
-    LAZY_WAIT_MS(Range.tunable(800, 100, 200)),
+    LAZY_WAIT_MS(Range.tunable(800, 200, 300)),
     /** Digests in a row that no other peer follows up before a link becomes eager again. */
     LAZY_MISSES(Range.limit(2)),
     /** The longest time for which a link stays eager after it was needed. */

@@ -45,10 +45,15 @@ public final class Scope implements Invocation {
     public ResultRow output;
 
     public Scope(Layout layout, Value[] parameters, Limits limits) {
+        this(layout, parameters, limits, new Object[layout.caches()]);
+    }
+
+    /** @param caches may be shared by scopes with the same parameters, also between threads: its entries are immutable */
+    public Scope(Layout layout, Value[] parameters, Limits limits, @Nullable Object[] caches) {
         rows = new Row[layout.terms()];
         variables = layout.variables() == 0 ? NONE : new Value[layout.variables()];
         Arrays.fill(variables, Value.MISSING);
-        caches = new Object[layout.caches()];
+        this.caches = caches;
         this.parameters = parameters;
         this.limits = limits;
     }

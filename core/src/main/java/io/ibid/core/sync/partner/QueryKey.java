@@ -1,11 +1,13 @@
 package io.ibid.core.sync.partner;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 
 /**
- * Names a query in tokens and tables: canonical text and arguments. The query for everything has no text.
+ * Names a query in tokens and tables: canonical text and arguments. The query for everything has no text. A large query
+ * is named by its collection and a hash, because every unit rewrites the token and compares its keys.
  */
 public record QueryKey(String text, Value.Struct arguments) implements Comparable<QueryKey> {
 
@@ -13,6 +15,11 @@ public record QueryKey(String text, Value.Struct arguments) implements Comparabl
     public static final QueryKey EVERYTHING = new QueryKey("", Value.Struct.EMPTY);
 
     public static QueryKey of(SubscriptionQuery query) {
+        if (SyncThreshold.QUERY_KEY_BYTES.isExceededBy(query.sizeBytes())) {
+            return new QueryKey(
+                    query.unfilteredText(),
+                    Value.Struct.builder().put("sha256", query.digest()).build());
+        }
         return new QueryKey(query.canonicalText(), query.arguments());
     }
 

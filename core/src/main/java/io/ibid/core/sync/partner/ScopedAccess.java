@@ -1,5 +1,6 @@
 package io.ibid.core.sync.partner;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
@@ -12,16 +13,18 @@ import java.util.TreeSet;
 /**
  * Puts this device's own sync scopes before all other rules. They decide what it sends, to the direct partner alone, whatever
  * that one subscribes to or may read; what it takes they leave alone. The scopes may change at any time. What devices tell of themselves goes to
- * servers, and from there only back to the device that it is about. Loop only.
+ * servers, and from there only back to the device that it is about; only that device and servers may write it. Loop only.
  */
 public final class ScopedAccess implements Access {
     private final Access rules;
+    private final PeerKey own;
     private final boolean isServer;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
 
     /** @param isServer whether this is a server */
-    public ScopedAccess(Access rules, boolean isServer) {
+    public ScopedAccess(Access rules, PeerKey own, boolean isServer) {
         this.rules = rules;
+        this.own = own;
         this.isServer = isServer;
     }
 
@@ -35,7 +38,7 @@ public final class ScopedAccess implements Access {
 
     @Override
     public boolean isInScope(Partner partner, String collection) {
-        boolean isAdmitted = collection.equals(DocumentKey.SMALL_PEER_INFO)
+        boolean isAdmitted = isPeerInfo(collection)
                 ? isServer || partner.isServer()
                 : scopes.of(collection).admits(partner.isServer());
         return isAdmitted && rules.isInScope(partner, collection);
@@ -50,21 +53,28 @@ public final class ScopedAccess implements Access {
 
     @Override
     public boolean mayRead(Partner partner, DocumentKey key) {
-        return (isOpen(partner, key.collection()) || isAbout(partner, key)) && rules.mayRead(partner, key);
+        return (!isPeerInfo(key.collection()) || sendsPeerInfo(partner, key)) && rules.mayRead(partner, key);
     }
 
-    /** Whether the partner may have what others tell there of themselves. */
-    private static boolean isOpen(Partner partner, String collection) {
-        return partner.isServer() || !collection.equals(DocumentKey.SMALL_PEER_INFO);
+    private boolean sendsPeerInfo(Partner partner, DocumentKey key) {
+        return isServer ? ownsPeerInfo(partner, key) : partner.isServer() && isAbout(own, key);
     }
 
-    private static boolean isAbout(Partner device, DocumentKey key) {
-        return key.id().equals(DocumentId.of(Value.of(device.peerKey().toString())));
+    private static boolean ownsPeerInfo(Partner partner, DocumentKey key) {
+        return partner.isServer() || isAbout(partner.peerKey(), key);
+    }
+
+    private static boolean isPeerInfo(String collection) {
+        return collection.equals(DocumentKey.SMALL_PEER_INFO);
+    }
+
+    private static boolean isAbout(PeerKey device, DocumentKey key) {
+        return key.id().equals(DocumentId.of(Value.of(device.toString())));
     }
 
     @Override
     public boolean mayReadAll(Partner partner, String collection) {
-        return isOpen(partner, collection) && rules.mayReadAll(partner, collection);
+        return (!isPeerInfo(collection) || (isServer && partner.isServer())) && rules.mayReadAll(partner, collection);
     }
 
     @Override
@@ -74,6 +84,6 @@ public final class ScopedAccess implements Access {
 
     @Override
     public boolean mayWrite(Partner partner, DocumentKey key) {
-        return rules.mayWrite(partner, key);
+        return (!isPeerInfo(key.collection()) || ownsPeerInfo(partner, key)) && rules.mayWrite(partner, key);
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscriptions {
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
+    private final SubscriptionQuota quota = new SubscriptionQuota();
     private final RoutingFields routing;
     private final Timers timers;
     private final Runnable onChange;
@@ -34,6 +35,11 @@ public final class Subscriptions {
         this.routing = routing;
         this.timers = timers;
         this.onChange = onChange;
+    }
+
+    /** Any thread. A query from a user is admitted here before it is {@link #add added}. */
+    public SubscriptionQuota quota() {
+        return quota;
     }
 
     /** Wants the query; to be {@link #remove removed} as often as added. */

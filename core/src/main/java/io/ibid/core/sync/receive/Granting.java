@@ -9,7 +9,6 @@ import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +50,10 @@ final class Granting {
 
     /** Something has come, or was put away. */
     void look() {
-        requireEnd();
+        if (overflowsStaging()) {
+            disconnect();
+            return;
+        }
         boolean mayDownload = mayDownload();
         for (int number = 0; number < (mayDownload ? Limits.LANES : 1); number++) {
             long total = lanes.toGrant(number);
@@ -86,19 +88,24 @@ final class Granting {
         return false;
     }
 
-    private void requireEnd() {
+    /** Whether the unit on the live lane can never be staged, or has kept the staging area full for too long. */
+    private boolean overflowsStaging() {
         long staged = lanes.liveBytes();
         long nowMs = host.env().clock().monotonicMs();
         // Less than a supplier may send in one go fills nothing, and behind a CUT it waits for us.
         boolean isEndless = quota.isFull() && staged > host.config().creditBytes() && !application.isBusy();
         endlessFromMs = isEndless ? Math.min(endlessFromMs, nowMs) : Long.MAX_VALUE;
-        if (staged > host.config().stagingBytesMax()
-                || (isEndless && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - endlessFromMs))) {
-            throw new ProtocolException(
-                    FaultCode.LIMIT,
-                    "a unit of more than " + staged + " bytes cannot be staged: staging_bytes_max allows "
-                            + host.config().stagingBytesMax() + " for all partners");
-        }
+        return staged > host.config().stagingBytesMax()
+                || (isEndless && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - endlessFromMs));
+    }
+
+    /** The sender breaks no rule: it cannot know this peer's setting. */
+    private void disconnect() {
+        String cause = "a unit of more than " + lanes.liveBytes() + " bytes cannot be staged: staging_bytes_max allows "
+                + host.config().stagingBytesMax() + " for all remote peers; raise it";
+        log.warn("disconnecting {}: {}", partner.peerKey(), cause);
+        host.blamed(partner, cause);
+        session.fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
     }
 
     /** A unit has ended and was applied. */

@@ -43,13 +43,15 @@ final class OfferedDownloads {
             SortedSet<QueryKey> complete,
             ResumeToken.@Nullable Partial shown,
             Predicate<SortedSet<QueryKey>> mayGoOn) {
+        ListBudget needed = new ListBudget();
         for (Leftover one : left) {
             if (one instanceof Download download
                     && mayGoOn.test(download.queries())
                     && download.isSettled()
                     && byNumber.size() < NUMBER_MAX
                     && !complete.containsAll(download.queries())
-                    && !queries.idsOf(download.queries()).isEmpty()) {
+                    && !queries.idsOf(download.queries()).isEmpty()
+                    && fitsIntoResume(download, needed)) {
                 offer(download);
             } else {
                 broken.discard(one);
@@ -59,6 +61,12 @@ final class OfferedDownloads {
         if (shown != null && reached != null && mayGoOn.test(shown.queries()) && byNumber.isEmpty()) {
             offer(new Download(shown.queries(), List.of(), reached, shown.tags(), List.of()));
         }
+    }
+
+    /** RESUME is one message, and names every document that has to be sent again. With too many the backfill starts over. */
+    private static boolean fitsIntoResume(Download download, ListBudget budget) {
+        return download.needed().stream()
+                .allMatch(wanted -> budget.takes(wanted.key(), wanted.vector().size()));
     }
 
     private void offer(Download download) {

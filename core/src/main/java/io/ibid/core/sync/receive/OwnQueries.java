@@ -68,29 +68,50 @@ final class OwnQueries {
         return keys;
     }
 
-    /** The message that brings the partner from the set before to this one; says where the token stands with what is new. */
-    Message.Subs update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
+    /**
+     * The messages that bring the remote peer from the previous set of queries to this one, with the token's position for each new query.
+     * Each message is one revision and fits into a frame. There is none when nothing has changed, except at the start of a session.
+     */
+    List<Message.Subs> update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
         SortedMap<QueryKey, @Nullable SubscriptionQuery> missing = new TreeMap<>();
         wanted.forEach(query -> missing.put(QueryKey.of(query), query));
         if (takesEverything) {
             missing.put(QueryKey.EVERYTHING, null);
         }
-        long next = revision + 1;
+
         List<Long> removed = new ArrayList<>();
         for (Own own : wanted()) {
             if (missing.containsKey(own.key)) {
                 missing.remove(own.key);
             } else {
-                own.until = next;
+                own.until = revision + 1;
                 removed.add(own.id);
             }
         }
-        List<Message.Query> added = new ArrayList<>();
-        missing.forEach((key, query) -> added.add(add(key, query, next, token)));
-        if (revision == 0 || !added.isEmpty() || !removed.isEmpty()) {
-            revision = next;
+        List<Message.Subs> messages = new ArrayList<>();
+        while (revision == 0 || !missing.isEmpty() || !removed.isEmpty()) {
+            revision++;
+            messages.add(new Message.Subs(revision, addSome(missing, token), removed));
+            removed = List.of();
         }
-        return new Message.Subs(revision, added, removed);
+        return messages;
+    }
+
+    /** Takes as many of the missing queries into the current revision as one message holds. */
+    private List<Message.Query> addSome(
+            SortedMap<QueryKey, @Nullable SubscriptionQuery> missing, @Nullable ResumeToken token) {
+        List<Message.Query> added = new ArrayList<>();
+        ListBudget budget = new ListBudget();
+        while (!missing.isEmpty()) {
+            QueryKey key = missing.firstKey();
+            SubscriptionQuery query = missing.get(key);
+            if (!budget.takes(query == null ? 0 : query.sizeBytes())) {
+                break;
+            }
+            missing.remove(key);
+            added.add(add(key, query, revision, token));
+        }
+        return added;
     }
 
     private Message.Query add(QueryKey key, @Nullable SubscriptionQuery query, long from, @Nullable ResumeToken token) {
@@ -101,8 +122,8 @@ final class OwnQueries {
         all = List.copyOf(more);
         return new Message.Query(
                 id,
-                key.text(),
-                key.arguments(),
+                query == null ? key.text() : query.canonicalText(),
+                query == null ? key.arguments() : query.arguments(),
                 mark == null ? Message.Place.NONE : new Message.Place(mark.commit(), mark.chain(), mark.tag()));
     }
 

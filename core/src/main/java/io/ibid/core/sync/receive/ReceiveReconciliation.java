@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -289,13 +290,11 @@ final class ReceiveReconciliation {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
         now.messages++;
-        if (SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
+        boolean isTooMuch = SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
                         reconciliation.wanted().size())
-                || SyncThreshold.RECONCILIATION_ROUNDS.isExceededBy(now.messages)) {
-            say(now, new Reconciling.Plain());
-            end();
-        } else if (answer.isEmpty()) {
-            want(now, reconciliation);
+                || SyncThreshold.RECONCILIATION_ROUNDS.isExceededBy(now.messages);
+        if (answer.isEmpty() || isTooMuch) {
+            want(now, reconciliation, answer.isEmpty());
         } else {
             say(now, new Reconciling.Replies(answer));
         }
@@ -304,16 +303,20 @@ final class ReceiveReconciliation {
     /**
      * Names what is missing. And what a condition selects in our version only: the supplier may have a later one that has left the query, and then
      * sends it.
+     *
+     * <p>When the differences are too many to name, or not all known, a new query is sent whole, and the sender then asks what is held here.
+     * A sender cannot do that for a complete query, so anti-entropy repairs as many documents as it may name, and more on the next day.
      */
-    private void want(Run now, Reconciliation reconciliation) {
+    private void want(Run now, Reconciliation reconciliation, boolean isExhaustive) {
         now.reconciliation = null;
         SortedSet<Long> surplus = new TreeSet<>(reconciliation.surplus());
         surplus.removeAll(reconciliation.wanted());
-        TreeMap<Long, VersionVector> vectors = new TreeMap<>();
-        reconciliation.wanted().forEach(hash -> vectors.put(hash, VersionVector.EMPTY));
-        if (now.selection.isFiltered() && surplus.size() <= SyncThreshold.RECONCILIATION_WANTED.value() / 5) {
-            surplus.forEach(hash -> vectors.put(hash, VersionVector.EMPTY));
-        }
+        SortedSet<Long> departed = now.selection.isFiltered() ? surplus : Collections.emptySortedSet();
+        boolean namesAll = isExhaustive
+                && !SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
+                        reconciliation.wanted().size() + departed.size());
+        boolean asksForAll = !namesAll && !compared.contains(now.query);
+        TreeMap<Long, VersionVector> vectors = asksForAll ? new TreeMap<>() : toName(reconciliation.wanted(), departed);
         boolean offersSurplus = offersSurplus(now.query, now.selection);
         List<DocumentKey> offered = new ArrayList<>();
         Published published = host.published();
@@ -330,7 +333,12 @@ final class ReceiveReconciliation {
                 }),
                 () -> {
                     session.offer(offered);
-                    nameWithCopies(now, vectors);
+                    if (asksForAll) {
+                        say(now, new Reconciling.Plain());
+                        end();
+                    } else {
+                        nameWithCopies(now, vectors);
+                    }
                 });
     }
 
@@ -352,6 +360,20 @@ final class ReceiveReconciliation {
             name(now, vectors);
             end();
         });
+    }
+
+    /** As many hashes as may be named. The departed ones start at a random place, since those that the sender simply lacks come up every day. */
+    private TreeMap<Long, VersionVector> toName(SortedSet<Long> missing, SortedSet<Long> departed) {
+        long max = SyncThreshold.RECONCILIATION_WANTED.value();
+        long start = missing.size() + departed.size() > max
+                ? host.env().randomness().below(Long.MAX_VALUE) << 1
+                : Long.MIN_VALUE;
+        TreeMap<Long, VersionVector> vectors = new TreeMap<>();
+        Stream.of(missing, departed.tailSet(start), departed.headSet(start))
+                .flatMap(Collection::stream)
+                .limit(max)
+                .forEach(hash -> vectors.put(hash, VersionVector.EMPTY));
+        return vectors;
     }
 
     private void name(Run now, TreeMap<Long, VersionVector> vectors) {

@@ -135,7 +135,7 @@ public final class ReceiveSide {
         }
         early.applied();
         ResumeToken from = tokens.current();
-        session.send(queries.update(host.wantedOf(partner), from));
+        queries.update(host.wantedOf(partner), from).forEach(session::send);
         offered.collect(
                 host.downloads().broken().take(partner.storeId()),
                 from == null ? Collections.emptySortedSet() : from.complete(),
@@ -177,9 +177,9 @@ public final class ReceiveSide {
             List<SubscriptionQuery> asked = queries.askedOf(wanted);
             // On a lane of its own a new query could overtake what it depends on in a complete one.
             holdsBack = (!lanes.isOpen() || lanes.isDownloading()) && tokens.isBehindOthers(queries.keys(asked));
-            Message.Subs subs = queries.update(holdsBack ? asked : wanted, tokens.current());
-            if (!subs.added().isEmpty() || !subs.removed().isEmpty()) {
-                session.send(subs);
+            List<Message.Subs> revisions = queries.update(holdsBack ? asked : wanted, tokens.current());
+            if (!revisions.isEmpty()) {
+                revisions.forEach(session::send);
                 reconciliation.revised();
                 lanes.revised();
                 host.changed();

@@ -4,7 +4,9 @@ import io.ibid.core.threshold.SyncThreshold;
 
 /** Judges a link by its silence alone: one that says nothing for a while is asked, one that does not answer is dead. Loop only. */
 final class LinkWatch {
-    private final long startedMs;
+    /** When the link began, or when the remote peer last got on with its handshake. */
+    private long startedMs;
+
     private long receivedMs;
     private long askedMs;
     private long sentMs;
@@ -29,6 +31,11 @@ final class LinkWatch {
     /** A frame has come. */
     void received(long nowMs) {
         receivedMs = nowMs;
+    }
+
+    /** SUBS has come. On a slow link several large ones can take longer than one timeout before RESUME follows. */
+    void handshakeAdvanced(long nowMs) {
+        startedMs = nowMs;
     }
 
     /** A frame has left. */

@@ -195,6 +195,9 @@ public final class Session implements Link.Handler, Conversation {
         if (directions == null) {
             throw new ProtocolException(message.label() + " before HELLO");
         }
+        if (message instanceof Message.Subs) {
+            linkWatch.handshakeAdvanced(now());
+        }
         directions.on(message);
     }
 

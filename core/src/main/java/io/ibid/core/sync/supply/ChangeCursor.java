@@ -88,7 +88,7 @@ final class ChangeCursor {
     }
 
     void arrived(DocumentKey key) {
-        besides().arrived.add(key);
+        besides().addArrived(key);
     }
 
     /** The partner begins with nothing, and would forget tombstones of before this hour at once. */
@@ -98,6 +98,11 @@ final class ChangeCursor {
 
     int queuedEvictions() {
         return besides == null ? 0 : besides.forgotten.size();
+    }
+
+    /** Whether so many departed documents wait that no more should be looked for before these are sent. */
+    boolean isBackedUp() {
+        return besides != null && SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(besides.owed.size());
     }
 
     /** Documents that wait to be sent out of turn. */
@@ -112,7 +117,7 @@ final class ChangeCursor {
     /** Everything behind this commit is looked at again, whatever became of it out of turn: a filter may have kept it away. */
     void moveBackTo(long since) {
         if (besides != null) {
-            besides.sent.clear();
+            besides.clearSent();
         }
         staged = null;
         if (since < commit) {
@@ -156,8 +161,7 @@ final class ChangeCursor {
         if (outOfTurn() == 0) {
             besides = null;
         } else {
-            besides().arrived.clear();
-            besides().sent.clear();
+            besides().cut();
         }
     }
 
@@ -166,7 +170,8 @@ final class ChangeCursor {
         return gatherOutOfTurn(snapshot, sink) && scan(snapshot, sink);
     }
 
-    private boolean gatherOutOfTurn(Published snapshot, Sink sink) {
+    /** Hands over only the documents that wait out of turn; true when none is left. */
+    boolean gatherOutOfTurn(Published snapshot, Sink sink) {
         while (outOfTurn() > 0) {
             OutOfTurn waiting = besides();
             if (sink.isFull()) {
@@ -211,7 +216,7 @@ final class ChangeCursor {
             sink.missing(key);
         } else if (isOwed || interest.selects(key.collection(), record)) {
             sink.append(key, record, known, isAwaited);
-            besides().sent.put(key, record.commit());
+            besides().addSent(key, record.commit());
         }
     }
 
@@ -268,8 +273,7 @@ final class ChangeCursor {
         if (entry.evicted() || entry.commit() <= interest.since(entry.key().collection()) || isFromPartner(entry)) {
             return false;
         }
-        Long sent = besides == null ? null : besides.sent.get(entry.key());
-        return sent == null || sent != entry.commit();
+        return besides == null || !besides.wasSent(entry.key(), entry.commit());
     }
 
     private static Record recordOf(Published snapshot, ChangeEntry entry) {
@@ -294,7 +298,7 @@ final class ChangeCursor {
             sink.append(
                     key,
                     record,
-                    besides != null && besides.arrived.contains(key) ? Known.NOTHING : new Known.ByCommit(base),
+                    besides != null && besides.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base),
                     false);
         }
     }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.supply;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -19,9 +20,46 @@ final class OutOfTurn {
     final SequencedMap<DocumentKey, Boolean> retried = new LinkedHashMap<>();
 
     /** Selected only now, so the partner hardly has them. */
-    final TreeSet<DocumentKey> arrived = new TreeSet<>();
+    private final TreeSet<DocumentKey> arrived = new TreeSet<>();
     /** What was sent, and at which commit: need not be sent again there. */
-    final TreeMap<DocumentKey, Long> sent = new TreeMap<>();
+    private final TreeMap<DocumentKey, Long> sent = new TreeMap<>();
+
+    void addArrived(DocumentKey key) {
+        if (!hasTooManyArrivals()) {
+            arrived.add(key);
+        }
+    }
+
+    /** With too many to remember, any document may have: sending it whole costs less than a round of NEED for each batch of them. */
+    boolean mayHaveArrived(DocumentKey key) {
+        return hasTooManyArrivals() || arrived.contains(key);
+    }
+
+    private boolean hasTooManyArrivals() {
+        return SyncThreshold.TRACKED_DOCUMENTS.isExceededBy(arrived.size());
+    }
+
+    /** With too many to remember, a document may be sent twice. */
+    void addSent(DocumentKey key, long commit) {
+        if (!SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(sent.size())) {
+            sent.put(key, commit);
+        }
+    }
+
+    boolean wasSent(DocumentKey key, long commit) {
+        Long sentAt = sent.get(key);
+        return sentAt != null && sentAt == commit;
+    }
+
+    void clearSent() {
+        sent.clear();
+    }
+
+    /** A CUT has closed the unit. */
+    void cut() {
+        arrived.clear();
+        sent.clear();
+    }
 
     /** Documents that wait. */
     int size() {

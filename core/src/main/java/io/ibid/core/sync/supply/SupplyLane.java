@@ -56,10 +56,26 @@ final class SupplyLane {
             // The cursor has passed over that query's documents: a session that went on from here would never get them.
             stream.forgetMarks();
         }
+        sendFullChunks(snapshot);
+        return !isDrained && stream.maySend() && !suspects.isFull();
+    }
+
+    /**
+     * Like {@link #advance}, but sends only what waits out of turn, and leaves the cursor where it is.
+     *
+     * @return whether more can be done at once
+     */
+    boolean sendOutOfTurn(Published snapshot) {
+        isDrained = false;
+        cursor.gatherOutOfTurn(snapshot, stream);
+        sendFullChunks(snapshot);
+        return stream.maySend() || !cursor.isBackedUp();
+    }
+
+    private void sendFullChunks(Published snapshot) {
         while (stream.isFull() && stream.maySend()) {
             stream.send(snapshot);
         }
-        return !isDrained && stream.maySend() && !suspects.isFull();
     }
 
     /** Everything behind this commit is looked at again. */

@@ -10,6 +10,7 @@ import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -114,15 +115,32 @@ final class SupplyPump {
             session.fail(
                     FaultCode.BUSY,
                     "more than " + SyncThreshold.BACKLOG_COMMITS.value() + " commits wait to be looked at");
-        } else if (!backlog.isEmpty()) {
+        } else if (!backlog.isEmpty() && backedUpLanes().isEmpty()) {
             backlog.look();
             wake();
         } else if (!SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
             try (Published snapshot = host.published()) {
-                advance(snapshot);
+                if (backlog.isEmpty()) {
+                    advance(snapshot);
+                } else {
+                    sendDeparted(snapshot);
+                }
             }
         } else {
             waitsForLink = true;
+        }
+    }
+
+    private List<SupplyLane> backedUpLanes() {
+        return lanes.all().stream().filter(lane -> lane.cursor().isBackedUp()).toList();
+    }
+
+    /** A large commit can take any number of documents out of a query. They are sent as they are found, to bound the memory. */
+    private void sendDeparted(Published snapshot) {
+        for (SupplyLane lane : backedUpLanes()) {
+            if (lane.sendOutOfTurn(snapshot)) {
+                wake();
+            }
         }
     }
 

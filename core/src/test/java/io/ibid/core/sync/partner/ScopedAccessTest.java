@@ -7,10 +7,13 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class ScopedAccessTest {
-    private final ScopedAccess access = new ScopedAccess(Access.ALL, true);
+    private static final PeerKey OWN = PeerKey.of(HexFormat.of().parseHex("02" + "07".repeat(32)));
+
+    private final ScopedAccess access = new ScopedAccess(Access.ALL, OWN, true);
 
     private static Partner partner(boolean isServer) {
         return new Partner(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), isServer, 0, 0);
@@ -27,6 +30,22 @@ class ScopedAccessTest {
         assertThat(access.mayRead(device, told("another"))).isFalse();
         assertThat(access.mayReadAll(device, DocumentKey.SMALL_PEER_INFO)).isFalse();
         assertThat(access.mayReadAll(device, "cars")).isTrue();
+    }
+
+    @Test
+    void only_the_device_and_servers_may_write_its_information() {
+        Partner device = partner(false);
+        assertThat(access.mayWrite(device, told(device.peerKey().toString()))).isTrue();
+        assertThat(access.mayWrite(device, told("another"))).isFalse();
+        assertThat(access.mayWrite(partner(true), told("another"))).isTrue();
+    }
+
+    @Test
+    void a_device_sends_no_information_but_its_own() {
+        ScopedAccess ofDevice = new ScopedAccess(Access.ALL, OWN, false);
+        assertThat(ofDevice.mayRead(partner(true), told(OWN.toString()))).isTrue();
+        assertThat(ofDevice.mayRead(partner(true), told("another"))).isFalse();
+        assertThat(ofDevice.mayRead(partner(false), told(OWN.toString()))).isFalse();
     }
 
     @Test

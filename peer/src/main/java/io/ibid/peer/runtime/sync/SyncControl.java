@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.sync;
 import io.ibid.core.database.Database;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.partner.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.PeerAddress;
@@ -168,10 +169,15 @@ public final class SyncControl {
         onLoop(database::parametersChanged);
     }
 
+    /** @throws io.ibid.core.error.IbidException {@code query/unsupported} when other peers could not accept the subscription */
     public Subscription subscribe(SubscriptionQuery query) {
-        loop.execute(() -> database.sync().subscriptions().add(query));
-        return new Subscription(
-                () -> loop.execute(() -> database.sync().subscriptions().remove(query)));
+        Subscriptions subscriptions = database.sync().subscriptions();
+        subscriptions.quota().acquire(query);
+        loop.execute(() -> subscriptions.add(query));
+        return new Subscription(() -> {
+            loop.execute(() -> subscriptions.remove(query));
+            subscriptions.quota().release(query);
+        });
     }
 
     private void closeListeners() {

@@ -1,0 +1,84 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Any number of documents may leave a query. The receiver gets each once more, so that it keeps no outdated copy. */
+class DepartureTest extends SessionScene {
+    private static final String OPEN = "SELECT * FROM `orders` WHERE `orders`.`open` = 1";
+    private static final String OPEN_TODAY = OPEN + " AND `orders`.`day` = 2";
+
+    private void deviceHoldsOpenOrders(int count) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.write(
+                server,
+                t -> IntStream.range(0, count).forEach(i -> Lab.insert(t, "orders", "o" + i, "open", 1, "day", 2)));
+        lab.start(device, List.of(server), OPEN);
+        lab.run(2_000);
+        assertThat(openOrders(count)).isEqualTo(count);
+    }
+
+    private void setOpen(int count, int open) {
+        lab.write(server, t -> IntStream.range(0, count).forEach(i -> Lab.set(t, "orders", "o" + i, "open", open)));
+    }
+
+    private long openOrders(int count) {
+        return IntStream.range(0, count)
+                .filter(i -> Lab.field(device, "orders", "o" + i, "open").equals("1"))
+                .count();
+    }
+
+    private void ordersCloseBeforeANewSubscription(int count) {
+        deviceHoldsOpenOrders(count);
+        device.die(false);
+        setOpen(count, 0);
+        lab.start(device, List.of(server), OPEN_TODAY);
+        lab.run(5_000);
+
+        assertThat(openOrders(count)).isZero();
+        assertThat(lab.labels()).doesNotContain("ERROR");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {19, 20, 21, 100})
+    void a_new_subscription_updates_them_on_both_sides_of_the_limit_of_names(int count) {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(SyncThreshold.RECONCILIATION_WANTED, 20)
+                .install()) {
+            ordersCloseBeforeANewSubscription(count);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_new_subscription_updates_them_at_full_size() {
+        ordersCloseBeforeANewSubscription(SyncThreshold.RECONCILIATION_WANTED.intValue() + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {9, 10, 11, 500})
+    void a_live_session_sends_more_departures_and_arrivals_than_it_tracks(int count) {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.TRACKED_DOCUMENTS, 10).install()) {
+            deviceHoldsOpenOrders(count);
+            setOpen(count, 0);
+            lab.run(2_000);
+            assertThat(openOrders(count)).isZero();
+
+            setOpen(count, 1);
+            lab.run(2_000);
+            assertThat(openOrders(count)).isEqualTo(count);
+            assertThat(lab.labels()).doesNotContain("ERROR", "NEED");
+        }
+    }
+}
