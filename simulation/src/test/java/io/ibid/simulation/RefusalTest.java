@@ -57,7 +57,7 @@ class RefusalTest extends SessionScene {
     }
 
     @Test
-    void it_gets_them_with_the_daily_comparison_once_their_time_has_come() {
+    void it_gets_them_once_their_time_has_come() {
         writeAhead();
         server.die(false);
         lab.run(26 * HOUR_MS);
@@ -68,16 +68,12 @@ class RefusalTest extends SessionScene {
     }
 
     @Test
-    void it_gets_one_that_changes_again_when_the_time_has_caught_up_with_the_device() {
+    void it_gets_them_when_the_device_has_corrected_its_clock() {
         writeAhead();
         device.jumpClock(-2 * HOUR_MS);
         lab.write(device, t -> Lab.set(t, "cars", "far", "x", 2));
-        lab.run(2_000);
-        assertThat(Lab.knows(server, "cars", "far")).isFalse();
-        lab.run(2 * HOUR_MS);
-        lab.write(device, t -> Lab.set(t, "cars", "far", "x", 3));
-        lab.run(2_000);
-        assertThat(Lab.field(server, "cars", "far", "x")).isEqualTo("3");
+        lab.run(3_000);
+        assertThat(Lab.field(server, "cars", "far", "x")).isEqualTo("2");
         assertThat(Lab.knows(server, "cars", "farther")).isTrue();
     }
 

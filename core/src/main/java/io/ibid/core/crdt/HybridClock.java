@@ -2,6 +2,7 @@ package io.ibid.core.crdt;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
 
 /**
  * A hybrid logical clock (Kulkarni et al. 2014): close to the wall clock, but never behind anything it has seen, so that what
@@ -12,22 +13,23 @@ import io.ibid.core.error.IbidException;
  * the wall clock went back or the last commits were lost. For that, a commit whose time reached the ceiling stores the new one in
  * the same batch: after {@link #tick}, compare {@link #ceiling()} with what is stored.
  *
- * <p><b>Future times.</b> Times up to {@link #SOFT_BOUND_MS} ahead of the wall clock are adopted. Later ones are accepted with
+ * <p><b>Future times.</b> Times up to {@link StoreThreshold#CLOCK_ADOPTED_AHEAD_MS} ahead of the wall clock are adopted. Later ones are accepted with
  * their document but not adopted: only writes to such a document go beyond them ({@link #timeFor}), so one wrong clock infects the
  * documents that it wrote and not the mesh. Beyond the hard bound they are refused, or a field could be frozen for ever.
+ *
+ * <p><b>Correction.</b> When the wall clock is set back by more than {@link StoreThreshold#CLOCK_MISDATED_AHEAD_MS}, this clock and its
+ * lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all that: an event is later than
+ * everything in its document's vector, and {@link Authorship} covers documents that were forgotten.
  *
  * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the turn holder.
  */
 public final class HybridClock {
 
-    /** How far ahead of the wall clock a foreign time may be to be adopted. */
-    public static final long SOFT_BOUND_MS = 5 * 60_000;
-
     /** How far ahead of the wall clock a foreign time may be to be accepted at all, unless told otherwise: 366 days. */
     public static final long HARD_BOUND_MS = 366L * 24 * 3_600_000;
 
-    /** How much time a lease takes in advance. */
-    public static final long LEASE_MS = 10_000;
+    /** 2020-01-01. A wall clock before it has lost its time, and corrects nothing. */
+    private static final long PLAUSIBLE_FROM_MS = 1_577_836_800_000L;
 
     private static final int COUNTER_BITS = 16;
     private static final long MILLISECONDS_MAX = -1L >>> COUNTER_BITS;
@@ -58,13 +60,24 @@ public final class HybridClock {
         return Math.clamp(milliseconds, 0, MILLISECONDS_MAX) << COUNTER_BITS;
     }
 
-    /** The time for a local transaction: greater than all that were issued or adopted. */
+    /** The time for a local transaction: greater than all that were issued or adopted since the wall clock was last corrected. */
     public long tick(long wallMs) {
+        if (isFarAhead(last, wallMs)) {
+            last = at(wallMs);
+            ceiling = last;
+        }
         last = max(successor(last), at(wallMs));
-        if (Long.compareUnsigned(last, ceiling) >= 0) {
-            ceiling = max(at(Math.min(milliseconds(last) + LEASE_MS, MILLISECONDS_MAX)), last);
+        if (StoreThreshold.CLOCK_LEASE_MS.observe(Long.compareUnsigned(last, ceiling) >= 0)) {
+            ceiling = max(
+                    at(Math.min(milliseconds(last) + StoreThreshold.CLOCK_LEASE_MS.value(), MILLISECONDS_MAX)), last);
         }
         return last;
+    }
+
+    /** Whether a time lies so far beyond a plausible wall time that only a wrong clock explains it. */
+    public static boolean isFarAhead(long hlc, long wallMs) {
+        return wallMs >= PLAUSIBLE_FROM_MS
+                && StoreThreshold.CLOCK_MISDATED_AHEAD_MS.isExceededBy(milliseconds(hlc) - wallMs);
     }
 
     /** What must be stored, in the same batch, before a time that was issued can become durable. */
@@ -105,7 +118,7 @@ public final class HybridClock {
 
     /** Adopts one foreign time if it is within the soft bound, and tells whether it was. */
     public boolean observe(long hlc, long wallMs) {
-        boolean within = milliseconds(hlc) <= saturatedSum(wallMs, SOFT_BOUND_MS);
+        boolean within = !StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(milliseconds(hlc) - Math.max(0, wallMs));
         if (within) {
             last = max(last, hlc);
         }
@@ -125,7 +138,8 @@ public final class HybridClock {
         return sum < 0 ? Long.MAX_VALUE : sum;
     }
 
-    private static long max(long a, long b) {
+    /** The later of two times. */
+    public static long max(long a, long b) {
         return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 }

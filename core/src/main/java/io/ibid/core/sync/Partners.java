@@ -22,6 +22,7 @@ import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.supply.SupplySide;
 import io.ibid.core.sync.supply.Waiting;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -34,7 +35,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -53,6 +53,7 @@ final class Partners {
     private final Supplier<StatusRows.Input> input;
     private final Writer writer;
     private final Degradations degradations;
+    private final MisdatedDocuments misdated;
     private final SortedMap<PeerKey, Known> byKey = new TreeMap<>();
     private volatile StatusRows rows = StatusRows.NONE;
     private volatile boolean tellsMilliseconds;
@@ -122,6 +123,7 @@ final class Partners {
         this.input = input;
         this.writer = writer;
         this.degradations = degradations;
+        this.misdated = new MisdatedDocuments(env, published, writer, degradations, this::isUnshared);
         for (Acknowledgement row : opened.acknowledgements()) {
             if (row.isFormerServer()) {
                 hadServer = true;
@@ -195,8 +197,7 @@ final class Partners {
 
     // ---- documents that do not sync
 
-    /** @param onMisdated gets the documents that the remote peer refuses for their timestamps */
-    SetAsideLedger ledger(Partner partner, Consumer<List<Message.Refusal>> onMisdated) {
+    SetAsideLedger ledger(Partner partner) {
         Known known = of(partner);
         return new SetAsideLedger() {
             @Override
@@ -231,7 +232,7 @@ final class Partners {
 
             @Override
             public void refusedAsMisdated(List<Message.Refusal> refusals) {
-                onMisdated.accept(refusals);
+                misdated.refused(refusals);
             }
         };
     }
@@ -265,6 +266,35 @@ final class Partners {
                 ? ""
                 : "document " + first.getKey().id() + " in " + first.getKey().collection() + " cannot be sent: "
                         + first.getValue().reason().explanation();
+    }
+
+    /**
+     * Whether no remote peer can have the changes of a document that were refused for their timestamps: each peer has refused them too,
+     * or has been away since before they were written.
+     */
+    private boolean isUnshared(DocumentKey key) {
+        long unchangedUpTo = Long.MAX_VALUE;
+        List<Known> others = new ArrayList<>();
+        for (Known known : byKey.values()) {
+            SetAsideList.Entry entry = known.setAside.outgoing().documents().get(key);
+            if (entry != null && entry.reason() == SetAsideReason.CLOCK) {
+                unchangedUpTo = Math.min(unchangedUpTo, entry.mark());
+            } else {
+                others.add(known);
+            }
+        }
+        for (Known other : others) {
+            if (other.acknowledged > unchangedUpTo || isConnected(other)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isConnected(Known known) {
+        return input.get().sessions().stream()
+                .anyMatch(session ->
+                        session.isConnected() && session.greeted().peerKey().equals(known.key));
     }
 
     /** A commit was published. It may have evicted listed documents, or brought what was refused. */

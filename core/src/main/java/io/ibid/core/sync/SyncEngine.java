@@ -333,7 +333,7 @@ public final class SyncEngine {
 
         @Override
         public SetAsideLedger setAside(Partner partner) {
-            return partners.ledger(partner, refusals -> {});
+            return partners.ledger(partner);
         }
 
         @Override

@@ -94,7 +94,20 @@ public enum StoreThreshold implements Threshold {
     /** How many collections a device lists in {@code __small_peer_info}. */
     PEER_INFO_COLLECTIONS(Range.limit(32)),
     /** How many subscriptions a device lists in {@code __small_peer_info}. */
-    PEER_INFO_SUBSCRIPTIONS(Range.limit(16));
+    PEER_INFO_SUBSCRIPTIONS(Range.limit(16)),
+
+    // ---- the hybrid clock
+
+    /** How far a foreign time may be ahead of the wall clock for the hybrid clock to adopt it. */
+    CLOCK_ADOPTED_AHEAD_MS(Range.limit(5 * 60_000)),
+    /** How far one of this store's own times may be ahead of the wall clock before it counts as the work of a wrong clock. */
+    CLOCK_MISDATED_AHEAD_MS(Range.limit(10 * 60_000)),
+    /** How much time a lease takes in advance. */
+    CLOCK_LEASE_MS(Range.tunable(10_000, 1, 100)),
+    /** Earlier epochs whose misdated events the store recognizes as its own. */
+    REDATED_EPOCHS(Range.limit(1_000)),
+    /** The size of the records from which redating continues in another commit. */
+    REDATING_COMMIT_BYTES(Range.tunable(1 << 20, 1, 200));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

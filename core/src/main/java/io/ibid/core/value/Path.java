@@ -56,9 +56,9 @@ public record Path(List<String> keys) implements Comparable<Path> {
         }
         int depth = Math.min(keys.size(), other.keys.size());
         for (int i = 0; i < depth; i++) {
-            int order = ValueOrder.compareKeys(keys.get(i), other.keys.get(i));
-            if (order != 0) {
-                return order;
+            // The fields of one map share the string of its key, however long that is.
+            if (!keys.get(i).equals(other.keys.get(i))) {
+                return ValueOrder.compareKeys(keys.get(i), other.keys.get(i));
             }
         }
         return Integer.compare(keys.size(), other.keys.size());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,19 @@ class HybridClockTest {
     }
 
     @Test
+    void a_corrected_wall_clock_takes_the_times_and_the_lease_back_with_or_without_a_restart() {
+        HybridClock running = clock(NOW, 0);
+        running.tick(NOW + 3 * HybridClock.HARD_BOUND_MS);
+        HybridClock restarted = clock(NOW, running.ceiling());
+
+        for (HybridClock clock : new HybridClock[] {running, restarted}) {
+            assertThat(HybridClock.milliseconds(clock.tick(NOW))).isEqualTo(NOW);
+            assertThat(HybridClock.milliseconds(clock.ceiling()))
+                    .isEqualTo(NOW + StoreThreshold.CLOCK_LEASE_MS.value());
+        }
+    }
+
+    @Test
     void no_time_is_issued_twice_over_restarts_with_the_wall_clock_anywhere() {
         Random random = new Random(3);
         long stored = 0;
@@ -78,10 +92,10 @@ class HybridClockTest {
     @Test
     void times_within_the_soft_bound_are_adopted_and_later_ones_stay_with_their_document() {
         HybridClock clock = clock(NOW, 0);
-        long near = HybridClock.at(NOW + HybridClock.SOFT_BOUND_MS);
+        long near = HybridClock.at(NOW + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value());
         assertThat(clock.observe(near, NOW)).isTrue();
         assertThat(clock.tick(NOW)).isEqualTo(near + 1);
-        long far = HybridClock.at(NOW + HybridClock.SOFT_BOUND_MS + 1);
+        long far = HybridClock.at(NOW + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value() + 1);
         assertThat(clock.observe(far, NOW)).isFalse();
         long tick = clock.tick(NOW);
         assertThat(tick).isEqualTo(near + 2);

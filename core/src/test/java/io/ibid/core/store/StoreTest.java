@@ -30,6 +30,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ class StoreTest {
     }
 
     @Test
-    void a_clock_that_jumped_back_over_a_restart_issues_no_time_twice() {
+    void a_clock_that_jumped_back_over_a_restart_issues_no_dot_twice() {
         MemoryStorage storage = new MemoryStorage();
         TestStore store = new TestStore(1, storage, Ablation.NONE);
         store.upsert("{\"_id\":\"x\",\"a\":1}");
@@ -146,9 +147,16 @@ class StoreTest {
         long last = store.record("y").vv().maxHlc();
         store.store.close();
         TestStore again = new TestStore(1, storage, Ablation.NONE);
-        again.clock.nowMs -= 3_600_000;
+        again.clock.nowMs -= 300_000;
         again.upsert("{\"_id\":\"z\",\"a\":1}");
         assertThat(again.record("z").vv().maxHlc()).isGreaterThan(last);
+
+        // A larger step is a correction: new documents follow it, and old ones still go on from their own times.
+        again.clock.nowMs -= 3_600_000;
+        again.upsert("{\"_id\":\"new\",\"a\":1}");
+        again.upsert("{\"_id\":\"y\",\"a\":2}");
+        assertThat(HybridClock.milliseconds(again.record("new").vv().maxHlc())).isEqualTo(again.clock.nowMs);
+        assertThat(again.record("y").vv().maxHlc()).isGreaterThan(last);
         again.close();
     }
 
@@ -157,7 +165,8 @@ class StoreTest {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"n\":0}");
             long lease = Metadata.lease(store.store.written().image().snapshot());
-            assertThat(HybridClock.milliseconds(lease)).isEqualTo(store.clock.nowMs + HybridClock.LEASE_MS);
+            assertThat(HybridClock.milliseconds(lease))
+                    .isEqualTo(store.clock.nowMs + StoreThreshold.CLOCK_LEASE_MS.value());
             store.clock.nowMs += 9_999;
             store.update("x", set("n", "1"));
             assertThat(Metadata.lease(store.store.written().image().snapshot())).isEqualTo(lease);

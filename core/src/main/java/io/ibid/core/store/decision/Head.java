@@ -246,7 +246,7 @@ public final class Head {
 
     /** Times up to this one are believed. */
     long believedUpTo() {
-        return HybridClock.at(wallMs() + HybridClock.SOFT_BOUND_MS);
+        return HybridClock.at(wallMs() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value());
     }
 
     /** What must be written with a change that the clock's ticks up to now are part of. */

@@ -11,6 +11,7 @@ import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import org.slf4j.Logger;
 
@@ -96,7 +97,7 @@ final class Greeting {
     void compareClocks(Message.Hello hello, Partner partner) {
         long aheadMs =
                 HybridClock.milliseconds(hello.hlc()) - host.env().clock().wallMs();
-        if (Math.abs(aheadMs) > HybridClock.SOFT_BOUND_MS) {
+        if (StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs))) {
             String what = "its clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
                     + (aheadMs > 0 ? "ahead of" : "behind") + " the one here";
             log.warn("{}: {}", partner.peerKey(), what);

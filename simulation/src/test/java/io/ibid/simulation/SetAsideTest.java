@@ -1,0 +1,182 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.partner.Access;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A document that cannot sync stops only itself, is listed on both sides, and holds back the commit that is shown as synced. */
+class SetAsideTest extends DegradationScene {
+    private static final DocumentKey SECRET = new DocumentKey("cars", DocumentId.of(Value.of("secret")));
+
+    /** The server refuses changes of the document "secret". */
+    private void connectGuarded(Lab where) {
+        lab = where;
+        server = lab.peer(true);
+        device = lab.peer(false);
+        server.guard(new Forbidden(SECRET, null, server.peerKey()));
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        insert(device, "before");
+        lab.run(2_000);
+    }
+
+    private void restartServer() {
+        server.die(false);
+        lab.start(server, List.of());
+        lab.run(6_000);
+    }
+
+    private void assertOnlySecretIsSetAside() {
+        assertThat(Lab.knows(server, "cars", "after")).isTrue();
+        assertThat(synced()).as("the commit before the refused one").isLessThanOrEqualTo(1);
+        assertThat(degradations(device)).containsExactly("outgoing secret permissionDenied");
+        assertThat(degradations(server)).containsExactly("incoming secret permissionDenied");
+    }
+
+    private void assertNothingIsSetAside() {
+        assertThat(degradations(device)).isEmpty();
+        assertThat(degradations(server)).isEmpty();
+        assertThat(synced()).isEqualTo(Lab.head(device));
+    }
+
+    private void refuseSecret() {
+        connectGuarded(lab);
+        insert(device, "secret");
+        insert(device, "after");
+        lab.run(2_000);
+    }
+
+    @Test
+    void a_refusal_holds_back_the_synced_commit_across_restarts_until_the_change_is_accepted() {
+        refuseSecret();
+        assertOnlySecretIsSetAside();
+        assertThat(Lab.process(device).database().sync().serverHas())
+                .as("the cleanup of others does not wait")
+                .isEqualTo(3);
+
+        restartDevice(false);
+        assertThat(synced()).isEqualTo(1);
+        assertThat(degradations(device)).hasSize(1);
+        restartDevice(true);
+        restartServer();
+        assertOnlySecretIsSetAside();
+        assertThat(lab.resets()).isEmpty();
+
+        server.guard(Access.ALL);
+        restartServer();
+        assertThat(Lab.knows(server, "cars", "secret")).isTrue();
+        assertNothingIsSetAside();
+    }
+
+    @Test
+    void evicting_the_refused_document_clears_it() {
+        refuseSecret();
+        lab.write(device, t -> Lab.evict(t, "cars", "secret"));
+        lab.run(2_000);
+        assertNothingIsSetAside();
+    }
+
+    @Test
+    void deleting_a_document_that_the_receiver_never_accepted_clears_it() {
+        refuseSecret();
+        lab.write(device, t -> Lab.delete(t, "cars", "secret"));
+        lab.run(2_000);
+        assertNothingIsSetAside();
+    }
+
+    /** Each round kills one side a millisecond later, from before the refusal until after its report. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void no_crash_loses_a_refusal(boolean killsServer) {
+        int lostReports = 0;
+        for (int ms = 0; ms < 8; ms++) {
+            connectGuarded(new Lab());
+            lab.write(device, t -> {
+                Lab.insert(t, "cars", "secret", "x", 1);
+                Lab.insert(t, "cars", "after", "x", 1);
+            });
+            lab.run(ms);
+            SimulatedPeer killed = killsServer ? server : device;
+            killed.die(true);
+            lab.start(
+                    killed,
+                    killsServer ? List.of() : List.of(server),
+                    killsServer ? new String[0] : new String[] {CARS});
+            for (int step = 0; step < 400; step++) {
+                lab.run(50);
+                assertThat(synced()).isLessThan(2);
+            }
+            assertOnlySecretIsSetAside();
+            lostReports += lab.resets().contains(Message.Reset.Reason.ECHO) ? 1 : 0;
+        }
+        assertThat(lostReports).isGreaterThanOrEqualTo(killsServer ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void more_refusals_than_the_list_holds_are_all_retried(boolean inOneUnit) {
+        Tuning tuning = Tuning.production().with(SyncThreshold.SET_ASIDE_BYTES, 200);
+        try (Tuning.Scope scope = tuning.install()) {
+            connect();
+            server.jumpClock(-YEARS_MS);
+            if (inOneUnit) {
+                insertCars(device, 20);
+            } else {
+                IntStream.range(0, 20).forEach(i -> {
+                    insert(device, "id-" + (100_000 + i));
+                    lab.run(50);
+                });
+            }
+            lab.run(2_000);
+            assertThat(degradations(device)).hasSize(5).endsWith("outgoing null tooManyToList");
+            restartDevice(true);
+            lab.run(5_000);
+            assertThat(degradations(server)).hasSizeLessThanOrEqualTo(5);
+            assertThat(synced()).isZero();
+
+            server.jumpClock(YEARS_MS);
+            lab.run(15_000);
+            assertThat(IntStream.range(0, 20)).allMatch(i -> Lab.knows(server, "cars", "id-" + (100_000 + i)));
+            assertNothingIsSetAside();
+        }
+        assertThat(tuning.coverage().gaps(SyncThreshold.SET_ASIDE_BYTES)).isEmpty();
+    }
+
+    /** 2,000 fields below one long key: the record is small, but the entry repeats the key. */
+    @ParameterizedTest
+    @ValueSource(ints = {9_000, 200_000})
+    void a_small_record_that_is_huge_on_the_wire_stops_only_itself(int keyLength) {
+        connect();
+        Value.Struct.Builder flags = Value.Struct.builder();
+        IntStream.range(0, 2_000).forEach(i -> flags.put("f" + i, Value.of(true)));
+        Value.Struct wide = Value.Struct.builder()
+                .put("_id", Value.of("wide"))
+                .put("k".repeat(keyLength), flags.build())
+                .build();
+        lab.write(device, t -> t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false));
+        insert(device, "after");
+        lab.run(2_000);
+        assertThat(Lab.knows(server, "cars", "after")).isTrue();
+        assertThat(degradations(device)).containsExactly("outgoing wide documentTooBig");
+        assertThat(degradations(server)).containsExactly("incoming wide documentTooBig");
+        assertThat(synced()).isZero();
+
+        lab.write(device, t -> Lab.delete(t, "cars", "wide"));
+        lab.run(2_000);
+        assertNothingIsSetAside();
+        assertThat(lab.labels()).doesNotContain("ERROR");
+    }
+}
