@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,23 @@ class UnselectedCopyTest extends SessionScene {
             deviceReturnsAfter(1_000);
 
             assertThat(shown(List.of("deleted", "evicted"))).isEmpty();
+        }
+    }
+
+    @Test
+    void more_copies_than_one_comparison_can_name_follow_hour_by_hour() {
+        List<String> ids = IntStream.range(0, 12).mapToObj(i -> "order-" + i).toList();
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.RECONCILIATION_WANTED, 5).install()) {
+            ordersLeaveTheSubscription(ids, true);
+            deviceReturnsAfter(1_000);
+            lab.write(server, t -> ids.subList(0, 8).forEach(id -> Lab.delete(t, "orders", id)));
+            deviceReturnsAfter(26 * HOUR_MS);
+            assertThat(shown(ids)).hasSizeGreaterThan(4);
+
+            lab.run(2 * HOUR_MS + HOUR_MS / 4);
+
+            assertThat(shown(ids)).isEqualTo(ids.subList(8, 12));
         }
     }
 }

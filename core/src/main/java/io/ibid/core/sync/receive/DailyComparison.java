@@ -61,6 +61,11 @@ final class DailyComparison {
             reconciliation.compare(queries, () -> {
                 tokens.compared();
                 plan();
+                if (reconciliation.hasCopiesLeft()) {
+                    nextMs = host.env().clock().monotonicMs()
+                            + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value()
+                            + WAIT_MS_MIN;
+                }
             });
         }
     }
