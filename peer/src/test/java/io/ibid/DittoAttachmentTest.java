@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.store.check.Finding;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -337,5 +338,12 @@ class DittoAttachmentTest {
                 .anySatisfy(line -> assertThat(line).contains(ids.get(1), "1000 bytes instead of 300001"))
                 .anySatisfy(line -> assertThat(line).contains(ids.get(2), "file is missing"))
                 .hasSize(3);
+
+        Salvage.Outcome salvage = Salvage.run(directory.resolve("one"), "photos");
+        assertThat(salvage.losses()).hasSize(3).allMatch(loss -> loss.startsWith("dropped the attachment"));
+        assertThat(Inspection.run(options)).isEmpty();
+        open("one").close();
+        assertThat(salvage.kept().resolve("ditto_attachments").resolve(ids.get(0)))
+                .hasBinaryContent(spoilt);
     }
 }

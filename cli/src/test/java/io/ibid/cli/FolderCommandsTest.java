@@ -219,6 +219,19 @@ class FolderCommandsTest {
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.err())
                 .startsWith("error: ")
-                .contains(folder.resolve("data").toString());
+                .contains(folder.resolve("data").toString(), "check --salvage");
+        Ended salvaged = run("check", "--salvage");
+        assertThat(salvaged.code()).isZero();
+        assertThat(salvaged.out())
+                .contains(table.getFileName().toString(), "ibid_damaged-1")
+                .endsWith(" is whole\n");
+        assertThat(run("check").code()).isZero();
+    }
+
+    @Test
+    void a_salvage_leaves_a_whole_database_alone() {
+        run("dql", "INSERT INTO cars DOCUMENTS ({'_id':'1'})");
+        assertThat(run("check", "--salvage")).isEqualTo(run("check"));
+        assertThat(folder.resolve("data/demo/ibid_damaged-1")).doesNotExist();
     }
 }

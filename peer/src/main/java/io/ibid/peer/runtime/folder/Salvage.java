@@ -22,6 +22,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Replaces the store of a damaged folder with a new one that holds what is whole. One use.
@@ -103,12 +104,14 @@ public final class Salvage {
         return folder.resolve(KEPT_PREFIX + number);
     }
 
-    private int lastKeptNumber() {
-        int number = 0;
-        while (Files.exists(keptDirectory(number + 1))) {
-            number++;
+    private int lastKeptNumber() throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> name.matches(KEPT_PREFIX + "[0-9]{1,9}"))
+                    .mapToInt(name -> Integer.parseInt(name.substring(KEPT_PREFIX.length())))
+                    .max()
+                    .orElse(0);
         }
-        return number;
     }
 
     private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
