@@ -38,7 +38,7 @@ class PartsUnderPowerCutTest {
     private static final long BATCH_BYTES = 3_000;
 
     /** The power goes before the operation with this number; writes and syncs count, from 1. */
-    private static final class FailingPower implements Storage {
+    static final class FailingPower implements Storage {
         private final PowerCutStorage disk;
         private final int cutBefore;
         private int operations;
@@ -80,11 +80,11 @@ class PartsUnderPowerCutTest {
         public void close() {}
     }
 
-    private static final class PowerCut extends RuntimeException {
+    static final class PowerCut extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    private static Store open(Storage storage, long seed) {
+    static Store open(Storage storage, long seed) {
         Random random = new Random(seed);
         Clock clock = new Clock() {
             @Override

@@ -220,7 +220,7 @@ public final class Store implements AutoCloseable {
                     before, commitId, change, head.actor(before.identity().epoch()), parts);
         } catch (RuntimeException | Error e) {
             names.discardUnwritten();
-            parts.discard();
+            parts.discard(e);
             throw e;
         }
     }

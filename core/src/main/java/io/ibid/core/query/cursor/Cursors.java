@@ -69,7 +69,7 @@ public final class Cursors {
             case Plan.SystemScan(Term term, int index) ->
                 new IteratorCursor(systemRows(term).iterator(), term.typing(), scope, index);
             case Plan.IdScan scan -> idScan(scan, null, scan);
-            case Plan.IndexScan scan -> indexScan(scan, scan.once() ? new Seen(scope) : null, scan);
+            case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new Seen(scope) : null, scan);
             case Plan.UnionScan union -> {
                 Seen seen = new Seen(scope);
                 List<Cursor> scans = new ArrayList<>();
@@ -142,6 +142,14 @@ public final class Cursors {
         };
         readsDocuments(scan.index(), scan.term());
         return new IndexCursor(scan, spans, source, scope, admission, profiler.meter(scan, owner));
+    }
+
+    /** Whether the statement may move a document to where it reads later. One scan of one span is a snapshot, and never shows that. */
+    private static boolean mayMeetAgain(Plan.IndexScan scan) {
+        boolean isOneScan = scan.spans() instanceof Plan.Spans.Known(List<Span> spans)
+                && spans.size() == 1
+                && !scan.order().stable();
+        return scan.once() && !isOneScan;
     }
 
     /** The spans for the rows of the FROM terms before that are at hand. */

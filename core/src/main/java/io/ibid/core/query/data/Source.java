@@ -32,7 +32,7 @@ public interface Source {
     IndexCatalogue indexes();
 
     /**
-     * The entries of a span, in the order of the index or from its end.
+     * The entries of a span, in the order of the index or from its end. Later writes of the transaction do not change them.
      *
      * @param index one that {@link #indexes} lists
      * @param limits of the statement: finding the next entry may take a scan and a sort

@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -90,17 +91,21 @@ public final class Parts {
         goOn(storage, this::isFull);
     }
 
-    /** Nothing comes of the change: removes what was put down. */
-    public void discard() {
+    /** Removes the parts of a change that has failed. If the storage refuses that too, the next opening removes them. */
+    public void discard(Throwable cause) {
         if (!isEmpty()) {
-            clear(storage);
+            try {
+                clear(storage);
+            } catch (IbidException e) {
+                cause.addSuppressed(e);
+            }
         }
     }
 
     /**
      * Brings a storage that was just opened to where no change is under way.
      *
-     * @throws io.ibid.core.error.IbidException {@code store/corrupt} when parts of a change that has happened are missing or damaged
+     * @throws IbidException {@code store/corrupt} when parts of a change that has happened are missing or damaged
      */
     public static void recover(Storage storage) {
         boolean isUnderWay;

@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -9,6 +11,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The table of the scratch storage into which a transaction moves its writes when they outgrow memory. One transaction uses it at a time,
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Spill implements AutoCloseable {
 
+    private static final Logger LOG = Logs.of(Spill.class);
     private static final byte TABLE = 'W';
 
     private final Storage scratch;
@@ -81,6 +85,7 @@ public final class Spill implements AutoCloseable {
         if (prefix == null) {
             return;
         }
+        usedPrefix = null;
         try (Snapshot left = scratch.snapshot();
                 Cursor cursor = left.scan(prefix, Keys.after(prefix), false)) {
             Batch batch = new Batch();
@@ -92,8 +97,10 @@ public final class Spill implements AutoCloseable {
                 }
             }
             write(batch);
+        } catch (IbidException e) { // no other transaction has this prefix, so a finished commit need not fail for it
+            LOG.warn(
+                    "Temporary data of a transaction stays on disk until the database is reopened: {}", e.getMessage());
         }
-        usedPrefix = null;
     }
 
     private void closeSnapshot() {

@@ -1,0 +1,234 @@
+package io.ibid.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.Ditto;
+import io.ibid.DittoQueryResult;
+import io.ibid.DittoTransaction;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Writes that are larger than the heap. Each runs in a process of its own with 64 MB. */
+class SmallHeapWritesAcceptanceTest {
+    private static final int KB = 1_000;
+    private static final int MB = 1_000_000;
+
+    @TempDir
+    Path directory;
+
+    enum Scenario {
+        ONE_DOCUMENT_WRITTEN_OFTEN,
+        DOCUMENTS_WRITTEN_TWICE,
+        FAILED_STATEMENT_UNDONE,
+        INDEX_READ_AFTER_MANY_WRITES,
+        MANY_SMALL_DOCUMENTS,
+        SMALL_UPSERT_INTO_LARGE_DOCUMENTS,
+        INITIAL_OVER_EXISTING_DOCUMENTS,
+        LARGEST_DOCUMENTS,
+        IDS_RETURNED,
+        COLLECTION_COPIED,
+        LONG_VALUES_INDEXED,
+        WARNING_FOR_EACH_DOCUMENT
+    }
+
+    @Test
+    @Tag("slow")
+    void a_transaction_writes_more_than_the_heap_holds_twice() throws Exception {
+        assertSucceeds(Scenario.DOCUMENTS_WRITTEN_TWICE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DOCUMENTS_WRITTEN_TWICE")
+    @Tag("long")
+    void a_write_needs_no_memory_for_all_of_its_documents(Scenario scenario) throws Exception {
+        assertSucceeds(scenario);
+    }
+
+    private void assertSucceeds(Scenario scenario) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SmallHeapWritesAcceptanceTest.class.getName(),
+                        directory.toString(),
+                        scenario.name())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    /** The other process. */
+    public static void main(String[] args) throws Exception {
+        try (Peers peers = new Peers(Path.of(args[0]))) {
+            new Writer(peers.open("a")).run(Scenario.valueOf(args[1]));
+        }
+    }
+
+    private interface Statements {
+        void run(DittoTransaction transaction) throws Exception;
+    }
+
+    private record Writer(Ditto ditto) {
+
+        void run(Scenario scenario) throws Exception {
+            switch (scenario) {
+                case ONE_DOCUMENT_WRITTEN_OFTEN -> {
+                    fill(1, 100 * KB);
+                    transact(tx -> {
+                        for (int i = 0; i < 3_000; i++) {
+                            execute(tx, "UPDATE c SET n = n + 1 WHERE _id = 'k0'");
+                        }
+                    });
+                    assertThat(count("n = 3000")).isEqualTo(1);
+                }
+                case DOCUMENTS_WRITTEN_TWICE -> {
+                    fill(400, 100 * KB);
+                    transact(tx -> {
+                        execute(tx, "UPDATE c SET n = 1");
+                        execute(tx, "UPDATE c SET n = n + 1");
+                    });
+                    assertThat(count("n = 2")).isEqualTo(400);
+                }
+                case FAILED_STATEMENT_UNDONE -> {
+                    fill(800, 100 * KB);
+                    execute("UPDATE c SET n = 'text' WHERE _id = 'k99'");
+                    transact(tx -> {
+                        execute(tx, "UPDATE c SET h = 7");
+                        assertThatThrownBy(() -> execute(tx, "UPDATE c APPLY h PN_INCREMENT BY n"))
+                                .hasMessageContaining("to be a number");
+                    });
+                    assertThat(count("h = 7")).isEqualTo(800);
+                }
+                case INDEX_READ_AFTER_MANY_WRITES -> readIndexAfterWriting(800, 100 * KB);
+                case MANY_SMALL_DOCUMENTS -> readIndexAfterWriting(150_000, 20);
+                case SMALL_UPSERT_INTO_LARGE_DOCUMENTS -> {
+                    fill(16, 3 * MB);
+                    execute("INSERT INTO c DOCUMENTS (:docs) ON ID CONFLICT DO UPDATE", withH(16, 9));
+                    assertThat(count("h = 9")).isEqualTo(16);
+                }
+                case INITIAL_OVER_EXISTING_DOCUMENTS -> {
+                    fill(80, MB);
+                    execute("INSERT INTO c INITIAL DOCUMENTS (:docs)", withH(80, 9));
+                    assertThat(count("h < 4")).isEqualTo(80);
+                }
+                case LARGEST_DOCUMENTS -> {
+                    fill(16, 5 * MB);
+                    execute("CREATE INDEX i ON c (n)");
+                    transact(tx -> {
+                        execute(tx, "UPDATE c SET h = 5");
+                        execute(tx, "UPDATE c SET more = 1 WHERE n >= 0");
+                    });
+                    assertThat(count("h = 5 AND more = 1")).isEqualTo(16);
+                    execute("DELETE FROM c WHERE n < 8");
+                    execute("EVICT FROM c WHERE n >= 8");
+                    assertThat(count("true")).isZero();
+                }
+                case IDS_RETURNED -> {
+                    fill(800, 100 * KB);
+                    for (String statement :
+                            List.of("UPDATE c SET h = 1 RETURNING _id, n", "DELETE FROM c WHERE true RETURNING _id")) {
+                        try (DittoQueryResult result = ditto.store.execute(statement)) {
+                            assertThat(result.getItems()).hasSize(800);
+                        }
+                    }
+                }
+                case COLLECTION_COPIED -> {
+                    fill(500_000, 1);
+                    execute("INSERT INTO d SELECT _id, n FROM c");
+                    assertThat(Peers.count(ditto, "d")).isEqualTo(500_000);
+                }
+                case LONG_VALUES_INDEXED -> {
+                    fill(24, MB);
+                    execute("CREATE INDEX i ON c (blob)");
+                    transact(tx -> {
+                        execute(tx, "UPDATE c SET h = 5");
+                        execute(tx, "UPDATE c SET h = 6 WHERE blob > 'a'");
+                    });
+                    assertThat(count("h = 6")).isEqualTo(24);
+                }
+                case WARNING_FOR_EACH_DOCUMENT -> {
+                    fill(300_000, 100);
+                    execute("ALTER SYSTEM SET document_size_soft_limit_bytes = 100");
+                    execute("UPDATE c SET h = 5");
+                    assertThat(count("h = 5")).isEqualTo(300_000);
+                }
+            }
+        }
+
+        private void readIndexAfterWriting(int documents, int length) throws Exception {
+            fill(documents, length);
+            execute("CREATE INDEX i ON c (n)");
+            transact(tx -> {
+                execute(tx, "UPDATE c SET n = n + 1");
+                try (DittoQueryResult result = Peers.await(tx.executeRaw("SELECT _id FROM c WHERE n = 7"))) {
+                    assertThat(result.getItems())
+                            .extracting(item -> item.getValue().get("_id").asString())
+                            .containsExactly("k6");
+                }
+            });
+        }
+
+        /** Inserts documents with a text of this length, about a megabyte at a time. */
+        private void fill(int documents, int length) {
+            String blob = "x".repeat(length);
+            List<Map<String, ?>> batch = new ArrayList<>();
+            for (int i = 0; i < documents; i++) {
+                batch.add(Map.of("_id", "k" + i, "h", i % 4, "n", i, "blob", blob));
+                if (batch.size() * (length + 500L) >= MB || i == documents - 1) {
+                    execute("INSERT INTO c DOCUMENTS (:docs)", Map.of("docs", batch));
+                    batch.clear();
+                }
+            }
+        }
+
+        private static Map<String, ?> withH(int documents, int h) {
+            return Map.of(
+                    "docs",
+                    IntStream.range(0, documents)
+                            .mapToObj(i -> Map.of("_id", "k" + i, "h", h))
+                            .toList());
+        }
+
+        private void transact(Statements statements) throws Exception {
+            ditto.getStore()
+                    .transaction(tx -> {
+                        statements.run(tx);
+                        return CompletableFuture.completedFuture(DittoTransaction.Result.commit(1));
+                    })
+                    .toCompletableFuture()
+                    .get(10, TimeUnit.MINUTES);
+        }
+
+        private static void execute(DittoTransaction transaction, String statement) throws Exception {
+            transaction.executeRaw(statement).toCompletableFuture().get().close();
+        }
+
+        private void execute(String statement) {
+            execute(statement, Map.of());
+        }
+
+        private void execute(String statement, Map<String, ?> arguments) {
+            ditto.store.execute(statement, arguments).close();
+        }
+
+        private int count(String condition) {
+            return Peers.count(ditto, "c WHERE " + condition);
+        }
+    }
+}

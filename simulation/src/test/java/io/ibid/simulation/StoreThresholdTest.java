@@ -1,0 +1,362 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.TransactionModel.execute;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.crdt.Hint;
+import io.ibid.core.database.Database;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Rows;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.decision.IndexWork;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Documents, transactions and commits on both sides of every {@link StoreThreshold}. */
+@Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StoreThresholdTest {
+    private static final ThresholdCoverage COVERAGE = new ThresholdCoverage();
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Boolean.getBoolean("ibid.long") ? 300 : 12);
+    }
+
+    private static Tuning.Scope install(Tuning tuning) {
+        return tuning.recordingTo(COVERAGE).install();
+    }
+
+    private static Tuning.Scope install(StoreThreshold threshold, long value) {
+        return install(Tuning.production().with(threshold, value));
+    }
+
+    // ---- seeded workloads
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void transactions_agree_with_a_map_through_failing_statements_and_power_cuts(int seed) {
+        try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
+            new TransactionModel(seed).run(40);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void units_from_remote_peers_keep_every_invariant(int seed) {
+        WorldPlan plan = Climate.STORMY.tiny().plan(seed).with(Tuning.tiny(seed).recordingTo(COVERAGE));
+        assertThat(World.run(plan).violation()).isNull();
+    }
+
+    @Test
+    void forbidden_documents_are_evicted_in_steps() {
+        for (int seed = 0; seed < 4; seed++) {
+            Tuning tuning = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 1 + seed % 2);
+            WorldPlan plan = Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE);
+            assertThat(World.run(plan.with(tuning.recordingTo(COVERAGE))).violation())
+                    .isNull();
+        }
+    }
+
+    // ---- failures
+
+    /** Runs something on a new store. */
+    private static void withStore(Consumer<Store> use) {
+        try (Store store = PartsUnderPowerCutTest.open(new PowerCutStorage(1), 1)) {
+            use.accept(store);
+        }
+    }
+
+    private static Transaction begin(Store store) {
+        return store.head().transaction(WriteSettings.STANDARD);
+    }
+
+    private static void commit(Store store, String... statements) {
+        Transaction transaction = begin(store);
+        for (String statement : statements) {
+            execute(transaction, statement);
+        }
+        Objects.requireNonNull(store.write(transaction.seal())).close();
+    }
+
+    @Test
+    void a_transaction_whose_spill_has_failed_cannot_commit_and_the_next_one_can() {
+        withStore(store -> {
+            PowerCutStorage scratch = new PowerCutStorage(1);
+            store.spillTo(scratch, 1_000);
+            Transaction transaction = begin(store);
+            execute(transaction, "INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2}), ({'_id': 3})");
+            scratch.inject(PowerCutStorage.Fault.DISK_FULL);
+
+            assertThatThrownBy(() -> execute(transaction, "UPDATE c SET n = 1"))
+                    .hasMessageContaining("the disk is full");
+            assertThatThrownBy(transaction::seal).hasMessageContaining("The transaction was rolled back");
+            commit(store, "INSERT INTO c DOCUMENTS ({'_id': 4})");
+            assertThat(execute(begin(store), "SELECT _id FROM c"))
+                    .map(Json::write)
+                    .containsExactly("{\"_id\":4}");
+        });
+    }
+
+    @Test
+    void recovery_applies_about_one_part_at_a_time() {
+        PowerCutStorage disk = new PowerCutStorage(1);
+        String documents = "({'blob': '" + "x".repeat(1_000) + "'})";
+        try (Tuning.Scope scope = install(StoreThreshold.COMMIT_PART_BYTES, 2_000)) {
+            // The power fails at the first write after the commit has become certain.
+            try (Store store = PartsUnderPowerCutTest.open(
+                    new Watched(disk, batch -> {
+                        if (isApplying(disk)) {
+                            throw new PartsUnderPowerCutTest.PowerCut();
+                        }
+                    }),
+                    1)) {
+                assertThatThrownBy(() -> commit(
+                                store,
+                                "INSERT INTO c DOCUMENTS " + String.join(", ", Collections.nCopies(100, documents))))
+                        .isInstanceOf(PartsUnderPowerCutTest.PowerCut.class);
+            }
+            List<Long> batchBytes = new ArrayList<>();
+            try (Store store = PartsUnderPowerCutTest.open(
+                    new Watched(disk.cutPower(), batch -> batchBytes.add(batch.weight())), 1)) {
+                assertThat(execute(begin(store), "SELECT _id FROM c")).hasSize(100);
+            }
+            assertThat(Collections.max(batchBytes)).isLessThan(3 * 2_000);
+        }
+    }
+
+    private static boolean isApplying(Storage storage) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            return Metadata.applying(snapshot) != null;
+        }
+    }
+
+    /** A storage that shows each batch before it writes it. */
+    private record Watched(Storage storage, Consumer<Batch> watcher) implements Storage {
+        @Override
+        public Snapshot snapshot() {
+            return storage.snapshot();
+        }
+
+        @Override
+        public void write(Batch batch) {
+            watcher.accept(batch);
+            storage.write(batch);
+        }
+
+        @Override
+        public void sync() {
+            storage.sync();
+        }
+
+        @Override
+        public long syncs() {
+            return storage.syncs();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    // ---- limits
+
+    @Test
+    void a_path_with_too_many_keys_is_refused() {
+        try (Tuning.Scope scope = install(StoreThreshold.FIELD_PATH_KEYS, 3)) {
+            withStore(store -> {
+                commit(store, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': {'b': {'c': 1}}})");
+                for (String deeper : List.of(
+                        "INSERT INTO c DOCUMENTS ({'a': {'b': {'c': {'d': 1}}}})",
+                        "UPDATE c SET w.x.y.z = 1",
+                        "UPDATE c SET w.x.y = {'z': 1}")) {
+                    assertThatThrownBy(() -> execute(begin(store), deeper))
+                            .hasMessageContaining("field path of 4 keys, where 1 to 3 are possible");
+                }
+            });
+        }
+    }
+
+    @Test
+    void a_tombstone_keeps_only_the_fields_that_fit() {
+        try (Tuning.Scope scope = install(Tuning.production())) {
+            Value.Struct fields = (Value.Struct) Json.parse("{\"a\":\"" + "x".repeat(64) + "\",\"b\":1}");
+            assertThat(Hint.of(fields)).isEqualTo(new Hint((Value.Struct) Json.parse("{\"b\":1}")));
+        }
+    }
+
+    private static IndexShape index(String... fields) {
+        List<IndexShape.Key> keys = Arrays.stream(fields)
+                .map(field -> new IndexShape.Key(Path.of(field), false))
+                .toList();
+        return new IndexShape("c", "i", keys, true);
+    }
+
+    @Test
+    void an_index_with_too_many_keys_is_refused() {
+        try (Tuning.Scope scope = install(StoreThreshold.INDEX_KEYS, 2)) {
+            withStore(store -> {
+                assertThat(IndexWork.create(store.head(), index("a", "b"), false))
+                        .isInstanceOf(Change.Indexing.class);
+                assertThatThrownBy(() -> IndexWork.create(store.head(), index("a", "b", "c"), false))
+                        .hasMessageContaining("at most 2 keys");
+            });
+        }
+    }
+
+    @Test
+    void an_index_finds_a_document_with_any_number_of_type_variants() {
+        try (Tuning.Scope scope = install(StoreThreshold.INDEX_VARIANT_COMBINATIONS, 2)) {
+            withStore(store -> {
+                store.write(IndexWork.create(store.head(), index("a", "b"), false));
+                store.write(IndexWork.next(store.head(), Integer.MAX_VALUE));
+                commit(store, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': 7, 'b': 7}), ({'_id': 2, 'a': 7, 'b': 7})");
+                commit(store, "UPDATE c APPLY a INCREMENT BY 1", "UPDATE c APPLY b INCREMENT BY 1 WHERE _id = 2");
+                for (String condition :
+                        List.of("(a REGISTER) USE INDEX 'i' WHERE a = 7", "(a COUNTER) USE INDEX 'i' WHERE a = 1")) {
+                    assertThat(execute(begin(store), "SELECT _id FROM COLLECTION c " + condition))
+                            .hasSize(2);
+                }
+            });
+        }
+    }
+
+    @Test
+    void refused_changes_are_counted_for_a_bounded_number_of_collections() {
+        try (Tuning.Scope scope = install(StoreThreshold.REFUSAL_COLLECTIONS, 1)) {
+            Refusals refusals = new Refusals();
+            for (String collection : List.of("a", "b", "a")) {
+                refusals.count(Refusals.Reason.PERMISSION, new DocumentKey(collection, DocumentId.of(Value.of(1))));
+            }
+            assertThat(refusals.gaps()).isEqualTo(Map.of("a", 2L));
+            assertThat(refusals.count(Refusals.Reason.PERMISSION)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void changes_of_authors_that_are_not_tracked_arrive_too() {
+        try (Tuning.Scope scope = install(StoreThreshold.TRACKED_AUTHORS, 1)) {
+            Lab lab = new Lab();
+            SimulatedPeer server = lab.peer(true);
+            lab.start(server, List.of());
+            for (String id : List.of("one", "other")) {
+                SimulatedPeer device = lab.peer(false);
+                lab.start(device, List.of(server));
+                lab.write(device, t -> Lab.insert(t, "cars", id, "n", 1));
+                lab.run(1_000);
+                assertThat(Lab.field(server, "cars", id, "n")).isEqualTo("1");
+            }
+        }
+    }
+
+    @Test
+    void a_peer_whose_resume_token_is_older_than_the_kept_chain_catches_up() {
+        try (Tuning.Scope scope = install(StoreThreshold.KEPT_CHAIN_COMMITS, 10)) {
+            Lab lab = new Lab();
+            SimulatedPeer writer = lab.peer(false);
+            SimulatedPeer reader = lab.peer(false);
+            lab.start(writer, List.of());
+            lab.start(reader, List.of(writer), "SELECT * FROM cars");
+            lab.write(writer, t -> Lab.insert(t, "cars", "x", "n", 0));
+            lab.run(1_000);
+            lab.network.cut(writer.address(), reader.address());
+            for (int i = 1; i <= CommitChain.BLOCK + 20; i++) {
+                int n = i;
+                lab.write(writer, t -> Lab.set(t, "cars", "x", "n", n));
+            }
+            lab.run(StoreThreshold.FIRST_PURGE_MS.value());
+            assertThat(Lab.process(writer).database().store().written().chainTail(1))
+                    .isEmpty();
+
+            lab.network.healAll();
+            lab.run(120_000);
+            assertThat(Lab.field(reader, "cars", "x", "n")).isEqualTo(Integer.toString(CommitChain.BLOCK + 20));
+        }
+    }
+
+    @Test
+    void a_device_lists_a_bounded_number_of_collections_and_subscriptions() {
+        for (int limit = 1; limit <= 2; limit++) {
+            try (Tuning.Scope scope = install(Tuning.production()
+                    .with(StoreThreshold.PEER_INFO_COLLECTIONS, limit)
+                    .with(StoreThreshold.PEER_INFO_SUBSCRIPTIONS, limit))) {
+                Row info = smallPeerInfo("a", "b");
+                assertThat(((Value.Struct) info.field(Path.of("store", "collection_num_docs"))).size())
+                        .isEqualTo(limit);
+                assertThat(((Value.Array) info.field(Path.of("local_subscriptions"))).elements())
+                        .hasSize(limit);
+            }
+        }
+    }
+
+    /** What a device writes about itself when it has these collections and subscribes to them. */
+    private static Row smallPeerInfo(String... collections) {
+        Lab lab = new Lab();
+        SimulatedPeer server = lab.peer(true);
+        SimulatedPeer device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(
+                device,
+                List.of(server),
+                Arrays.stream(collections).map(name -> "SELECT * FROM " + name).toArray(String[]::new));
+        Database database = Lab.process(device).database();
+        database.store().register(new SystemCollection() {
+            @Override
+            public String name() {
+                return "system_info";
+            }
+
+            @Override
+            public List<Value.Struct> rows() {
+                return Arrays.stream(collections)
+                        .map(name -> (Value.Struct)
+                                Json.parse("{\"key\":\"collection_num_docs[" + name + "]\",\"value\":0}"))
+                        .toList();
+            }
+        });
+        for (SimulatedPeer peer : List.of(server, device)) {
+            Lab.process(peer).database().presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));
+        }
+        database.smallPeerInfo().tell(true, "{}");
+        lab.run(5_000);
+        try (Published state = database.published();
+                Rows rows = state.source(ReadSettings.SHOWN).scan(DocumentKey.SMALL_PEER_INFO, Typing.FLEXIBLE)) {
+            return Objects.requireNonNull(rows.next());
+        }
+    }
+}
