@@ -70,11 +70,10 @@ class AbsenceTest extends SessionScene {
                         .filter(message -> message instanceof Message.Chunk)
                         .flatMap(message -> ((Message.Chunk) message).entries().stream())
                         .map(entry -> Oracle.name(entry.key())))
-                .containsExactly("dogs/new");
+                .containsExactly("dogs/new", "cars/old");
         assertThat(Lab.field(other, "dogs", "new", "color")).isEqualTo("red");
-        assertThat(Lab.field(one, "cars", "old", "color"))
-                .as("nobody knows better any more")
-                .isEqualTo("red");
+        assertThat(Lab.field(one, "cars", "old", "color")).isEqualTo("nothing");
+        assertThat(Lab.field(other, "cars", "old", "color")).isEqualTo("nothing");
     }
 
     /** More than ten times as many documents as the partner has are no reason to leave out which. */

@@ -34,12 +34,6 @@ public record Delta(
     /** No counter was ever removed. */
     static final SortedMap<Path, Dot> NO_EPOCHS = Collections.emptySortedMap();
 
-    /** Most entries of a version vector in a delta. */
-    public static final int ACTORS_MAX = 4096;
-
-    /** Most different dots of cells in a delta. */
-    public static final int DOTS_MAX = 65_536;
-
     /** Says only which events there are. Like every delta it fits who knows its floor: here that is who has all of it already. */
     public static Delta digest(VersionVector vv) {
         return new Delta(vv, VersionVector.EMPTY, NO_EPOCHS, new Slots(0), false, vv, null);
@@ -50,10 +44,9 @@ public record Delta(
         return slots.size() == 0 && !complete && reap.isEmpty() && epochs.isEmpty() && hint == null && floor.equals(vv);
     }
 
-    /** Whether it has no more actors and dots than a decoder accepts. */
-    public boolean isWithinBounds() {
-        return vv.size() <= ACTORS_MAX
-                && (slots.cells() <= DOTS_MAX || Arrivals.distinctDots(slots).length <= DOTS_MAX);
+    /** How many different dots its cells have. */
+    public int countDots() {
+        return Arrivals.distinctDots(slots).length;
     }
 
     /** Whether it says that the document is deleted. */
@@ -75,7 +68,6 @@ public record Delta(
      */
     public Delta requireValid() {
         require(!vv.isEmpty(), "a delta of no events");
-        require(vv.size() <= ACTORS_MAX, "a version vector of " + vv.size() + " actors");
         require(reap.isAtMost(vv), "reaped events that are not in the version vector");
         require(floor.isAtMost(vv), "a floor that is not in the version vector");
         require(complete ? floor.isEmpty() : reap.isAtMost(floor), "a floor that does not fit the reaped events");
@@ -88,7 +80,6 @@ public record Delta(
         for (int i = 0; i < slots.size(); i++) {
             requireValid(slots.key(i), slots.slot(i));
         }
-        require(Arrivals.distinctDots(slots).length <= DOTS_MAX, "more than " + DOTS_MAX + " live dots");
         require(hint == null || hint.isValid(), "a routing hint that is too long or holds more than scalars");
         return this;
     }

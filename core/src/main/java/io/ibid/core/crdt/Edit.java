@@ -36,11 +36,6 @@ public final class Edit implements FieldWriter {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
             throw new AssertionError("event " + dot + " is not later than what it has seen, " + before);
         }
-        if (before.size() >= Delta.ACTORS_MAX && before.indexOf(dot.actor()) < 0) {
-            throw new IbidException(
-                    ErrorCode.STORE_CRDT,
-                    "this document has " + before.size() + " writers already, there cannot be more");
-        }
         this.document = document;
         this.dot = dot;
         this.onlyDot = new Dot[] {dot};
@@ -237,6 +232,7 @@ public final class Edit implements FieldWriter {
         if (live == 0) {
             return false;
         }
+        DocumentBounds.requireRoomForActor(document, dot.actor());
         remove(first, removed, StoreThreshold.UNSET_MARKED_FIELDS.isExceededBy(live));
         return true;
     }
@@ -307,14 +303,9 @@ public final class Edit implements FieldWriter {
         document.vv = document.vv.with(event);
     }
 
-    /** Refuses what would make a document that no receiver takes; removing is always possible. */
     private void requireRoom() {
-        if (document.arrivals.size() >= Delta.DOTS_MAX) {
-            throw new IbidException(
-                    ErrorCode.STORE_CRDT,
-                    "more than " + Delta.DOTS_MAX
-                            + " fields of this document were written separately; remove some first");
-        }
+        DocumentBounds.requireRoomForActor(document, dot.actor());
+        DocumentBounds.requireRoomForDot(document);
     }
 
     private SlotKey slotKey(Path path, @Nullable FieldType type) {

@@ -152,13 +152,10 @@ public final class VersionVector {
     /**
      * Reads what {@link #write} wrote.
      *
-     * @throws MalformedException when it is something else, or has more than {@link Delta#ACTORS_MAX} entries
+     * @throws MalformedException when it is something else
      */
     public static VersionVector read(ByteReader in) {
         int size = in.count(Actor.LENGTH + 1);
-        if (size > Delta.ACTORS_MAX) {
-            throw new MalformedException("a version vector of " + size + " actors");
-        }
         Actor[] actors = new Actor[size];
         long[] hlcs = new long[size];
         for (int i = 0; i < size; i++) {

@@ -205,6 +205,7 @@ public final class Database implements Writer {
         ParameterValues values = parameters.current();
         sync.restrictTo(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));
         sync.tombstones().keepFor(DatabaseConfig.tombstoneHours(values));
+        sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
         sync.show(InitialSync.of(values));
         sync.tellMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
         ReadSettings reading = settings().reading();

@@ -99,7 +99,7 @@ public final class Catalogue {
     public static final Parameter<Long> INITIAL_SYNC_STRICT_BYTES_MAX =
             whole("initial_sync_strict_bytes_max", 1024, 64 << 20, AT_ONCE);
     public static final Parameter<String> STALE_PEER_POLICY =
-            added("stale_peer_policy", Choice.of("QUARANTINE", "RESURRECT"), Value.of("QUARANTINE"), NONE);
+            added("stale_peer_policy", Choice.of("QUARANTINE", "RESURRECT"), Value.of("QUARANTINE"), AT_ONCE);
     public static final Parameter<Boolean> ENABLE_ATTACHMENT_PERMISSION_CHECKS =
             flag("enable_attachment_permission_checks", false, NONE);
     public static final Parameter<Boolean> PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED =

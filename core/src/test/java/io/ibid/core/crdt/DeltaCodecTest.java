@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Fuzzing;
@@ -138,47 +140,23 @@ class DeltaCodecTest {
     }
 
     @Test
-    void too_many_actors_and_too_many_dots_are_refused() {
-        Actor[] actors = new Actor[Delta.ACTORS_MAX + 1];
-        long[] hlcs = new long[actors.length];
-        for (int i = 0; i < actors.length; i++) {
-            actors[i] = new Actor(1, i);
-            hlcs[i] = 1L << 40;
-        }
-        VersionVector tooMany = VersionVector.ofSorted(actors, hlcs);
-        Delta wide =
-                new Delta(tooMany, VersionVector.EMPTY, Delta.NO_EPOCHS, new Slots(), false, VersionVector.EMPTY, null);
-        assertThatThrownBy(() -> DeltaCodec.decode(DeltaCodec.encode(wide))).isInstanceOf(MalformedException.class);
+    void a_document_at_the_bound_of_actors_takes_no_new_one_but_a_deletion() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(StoreThreshold.DOCUMENT_ACTORS, 10).install()) {
+            Document document = new Document();
+            document.merge(writers(0, 10), 1, Ablation.NONE);
+            assertThat(DocumentBounds.fits(document, writers(0, 10))).isTrue();
+            assertThat(DocumentBounds.fits(document, writers(1, 1))).isFalse();
 
-        Dot[] dots = new Dot[Delta.DOTS_MAX + 1];
-        Cell[] cells = new Cell[dots.length];
-        for (int i = 0; i < dots.length; i++) {
-            dots[i] = new Dot(i + 1, A);
-            cells[i] = Cell.TOMB;
+            Document deleted = document.copy();
+            Edit edit = deleted.edit(new Dot(9, A), Ablation.NONE);
+            assertThatThrownBy(() -> edit.set(path("x"), Value.of(1)))
+                    .hasMessageContaining("11 writers; the limit is 10");
+            assertThatThrownBy(() -> edit.unset(path("f00"), null)).isInstanceOf(IbidException.class);
+            assertThat(edit.delete(false, null)).isTrue();
+            assertThat(DocumentBounds.fits(document, DeltaCodec.decode(DeltaCodec.encode(edit.delta()))))
+                    .isTrue();
         }
-        Slots slots = new Slots();
-        slots.append(new SlotKey(path("x"), FieldType.REGISTER), Slot.ofSorted(dots, cells));
-        Delta crowded = new Delta(
-                VersionVector.of(A, 1 << 20),
-                VersionVector.EMPTY,
-                Delta.NO_EPOCHS,
-                slots,
-                false,
-                VersionVector.EMPTY,
-                null);
-        assertThatThrownBy(() -> DeltaCodec.decode(DeltaCodec.encode(crowded)))
-                .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("live dots");
-    }
-
-    @Test
-    void a_delta_that_would_make_a_document_nobody_takes_does_not_fit() {
-        Document document = new Document();
-        document.merge(writers(0, Delta.ACTORS_MAX), 1, Ablation.NONE);
-        assertThat(document.fits(writers(0, Delta.ACTORS_MAX))).isTrue();
-        assertThat(document.fits(writers(1, 1))).isFalse();
-        assertThatThrownBy(() -> document.edit(new Dot(9, A), Ablation.NONE)).isInstanceOf(IbidException.class);
-        assertThat(document.vv().size()).isEqualTo(Delta.ACTORS_MAX);
     }
 
     private static Delta writers(long first, int count) {
@@ -186,7 +164,7 @@ class DeltaCodecTest {
         long[] hlcs = new long[count];
         Slots slots = new Slots();
         for (int i = 0; i < count; i++) {
-            actors[i] = new Actor(7, first * Delta.ACTORS_MAX + i);
+            actors[i] = new Actor(first + 7, i);
             hlcs[i] = 1;
             slots.put(
                     new SlotKey(Path.of("f" + first + i), FieldType.MAP),
@@ -200,12 +178,12 @@ class DeltaCodecTest {
     @Test
     void a_document_takes_65536_separate_writes_and_then_only_removals() {
         Document document = new Document();
-        Slots slots = new Slots(Delta.DOTS_MAX);
-        for (int i = 0; i < Delta.DOTS_MAX; i++) {
+        Slots slots = new Slots(StoreThreshold.DOCUMENT_DOTS.intValue());
+        for (int i = 0; i < StoreThreshold.DOCUMENT_DOTS.intValue(); i++) {
             String name = String.format("f%05d", i);
             slots.append(new SlotKey(Path.of(name), FieldType.MAP), Slot.of(new Dot(i + 1, A), Cell.MAP_MARKER));
         }
-        VersionVector vv = VersionVector.of(A, Delta.DOTS_MAX);
+        VersionVector vv = VersionVector.of(A, StoreThreshold.DOCUMENT_DOTS.intValue());
         Delta crowd = new Delta(vv, VersionVector.EMPTY, Delta.NO_EPOCHS, slots, false, VersionVector.EMPTY, null);
         document.merge(crowd.requireValid(), 1, Ablation.NONE);
         Edit edit = document.edit(new Dot(1L << 20, B), Ablation.NONE);

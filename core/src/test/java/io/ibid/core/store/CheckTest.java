@@ -14,6 +14,7 @@ import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
@@ -44,6 +45,7 @@ class CheckTest {
     /** Of the causal part: all that is behind the value is that the document exists. */
     private static final int EXIST = 4;
 
+    private static final long HOUR_MS = 3_600_000;
     private static final StoreId SUPPLIER = new StoreId(7, 7);
 
     /** A store with something in every table. */
@@ -55,11 +57,17 @@ class CheckTest {
     static void fill() {
         TestStore store = new TestStore(1, SOUND, Ablation.NONE);
         try (TestStore other = new TestStore(2)) {
+            other.clock.nowMs -= 2 * HOUR_MS;
+            other.upsert("{\"_id\":\"purged\"}");
+            other.delete("purged");
+            other.clock.nowMs += 2 * HOUR_MS;
             other.upsert("{\"_id\":\"theirs\",\"a\":1}");
             other.upsert("{\"_id\":\"conflict\",\"a\":1}");
             store.upsert("{\"_id\":\"conflict\",\"a\":2}");
             TestUnit.pull(store, TestUnit.since(other, 0));
         }
+        Reaper reaper = new Reaper(new Reaper.Rule(0, 100, Long.MAX_VALUE), token -> 0);
+        store.write(reaper.step(store.store.head(), (any, commit) -> true));
         store.upsert("{\"_id\":\"kept\",\"a\":1,\"m\":{\"k\":[1,2]}}");
         store.upsert("{\"_id\":\"photo\",\"image\":{\"id\":\""
                 + AttachmentId.ofContent(new byte[32], 1)

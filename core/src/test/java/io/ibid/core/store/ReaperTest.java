@@ -145,8 +145,8 @@ class ReaperTest {
             store.upsert("{\"_id\":\"x\",\"b\":2}");
             TestUnit.pull(away, store);
             TestUnit.pull(store, away);
-            assertThat(store.read("x")).isEqualTo(away.read("x"));
-            assertThat(store.read("x")).contains("\"b\":2");
+            TestUnit.pull(away, store);
+            assertThat(store.read("x")).isEqualTo(away.read("x")).isEqualTo("{\"_id\":\"x\",\"b\":2}");
         }
     }
 

@@ -12,6 +12,7 @@ import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
@@ -50,10 +51,12 @@ public final class Apply {
     private final int knownActors;
     private final TableWriter tables;
     private final RetainedWriter retained;
+    private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> echoes = new ArrayList<>();
     private boolean evicts;
     private boolean hasWarned;
+    private int staleCopies;
     /** Whether a unit has touched more than is remembered. */
     private boolean isUnitForgotten;
 
@@ -66,6 +69,7 @@ public final class Apply {
         this.knownActors = base.names().actors.size();
         this.tables = new TableWriter(base, batch, commit, change.node(), actor);
         this.retained = new RetainedWriter(base, batch, commit);
+        this.purgeRecords = new PurgeRecords(base);
     }
 
     /**
@@ -119,7 +123,9 @@ public final class Apply {
         for (Change.Evict tombstone : reap.tombstones()) {
             Record record = base.record(tombstone.key());
             if (record != null && record.isTombstone()) {
-                tables.reap(tables.collection(tombstone.key().collection()), record, tombstone.stub());
+                int collection = tables.collection(tombstone.key().collection());
+                tables.reap(collection, record, tombstone.stub());
+                purgeRecords.add(batch, collection, record);
             }
         }
         for (DocumentKey told : reap.evictions()) {
@@ -280,6 +286,12 @@ public final class Apply {
                 write(key, held);
             }
         }
+        if (staleCopies > 0) {
+            log.info(
+                    "store {} sent {} stale copies of documents whose tombstones were purged; the deletions stand and are sent to it (stale_peer_policy)",
+                    unit.unit().supplier(),
+                    staleCopies);
+        }
     }
 
     /** The supplier is behind on the document. */
@@ -315,8 +327,13 @@ public final class Apply {
         if (!document.applicable(delta, base.ablation())) {
             throw new AssertionError("a delta of " + staged.key() + " was accepted that builds on more than is here");
         }
+        Delta deletion = purgedDeletion(staged, document);
         MergeOutcome outcome = document.merge(delta, commit, base.ablation());
-        if (outcome.receiverKnewMore()) {
+        if (deletion != null) {
+            document.merge(deletion, commit, base.ablation());
+            staleCopies++;
+        }
+        if (outcome.receiverKnewMore() || deletion != null) {
             owe(staged.key());
         }
         if (outcome.equivocations() > 0 && !hasWarned) {
@@ -330,6 +347,15 @@ public final class Apply {
         int origin = document.vv().equals(delta.vv()) ? supplier : 0;
         boolean changed = held.changed() || outcome.changed() || held.record() == null;
         return new Held(held.record(), document, changed, origin);
+    }
+
+    /** The deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was purged here. */
+    private @Nullable Delta purgedDeletion(IncomingUnit.Staged staged, Document here) {
+        if (((Change.Unit) change).unit().reception().resurrects()) {
+            return null;
+        }
+        DocumentKey key = staged.key();
+        return purgeRecords.deletionUndoneBy(staged.delta(), tables.collection(key.collection()), key.id(), here.vv());
     }
 
     private void write(DocumentKey key, Held held) {

@@ -106,6 +106,7 @@ public sealed interface Change extends Proposal {
      * @param tombstones each with the stub that it leaves
      * @param evictions documents whose eviction every partner was told of
      * @param copies documents whose stub drops its copy
+     * @param sidePuts the removals of expired purge records
      * @param chainFrom the first commit whose part of the chain is kept
      */
     record Reap(
@@ -113,6 +114,7 @@ public sealed interface Change extends Proposal {
             List<Evict> tombstones,
             List<DocumentKey> evictions,
             List<DocumentKey> copies,
+            List<SidePut> sidePuts,
             long chainFrom,
             NodeEffects node)
             implements Change {
@@ -120,11 +122,7 @@ public sealed interface Change extends Proposal {
             tombstones = List.copyOf(tombstones);
             evictions = List.copyOf(evictions);
             copies = List.copyOf(copies);
-        }
-
-        @Override
-        public List<SidePut> sidePuts() {
-            return List.of();
+            sidePuts = List.copyOf(sidePuts);
         }
     }
 

@@ -38,6 +38,11 @@ public interface Reception {
         return true;
     }
 
+    /** Whether a stale copy of a deleted document is taken once its tombstone is purged ({@code stale_peer_policy}). */
+    default boolean resurrects() {
+        return false;
+    }
+
     /** Which documents of the collection the subscriptions select. */
     Interest interest(String collection);
 

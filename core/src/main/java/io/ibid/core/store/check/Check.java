@@ -100,6 +100,7 @@ public final class Check {
         table(Keys.CHANGES, "changes", index::change);
         table(Keys.EVICTED, "evicted", index::evicted);
         table(Keys.TOMBSTONES, "tombstones", index::tombstone);
+        table(Keys.PURGED, "purge records", index::purged);
         ChainCheck chain = new ChainCheck(this, image);
         table(Keys.CHAIN, "chain", chain::entry);
         chain.finish();

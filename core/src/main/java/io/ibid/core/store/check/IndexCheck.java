@@ -4,11 +4,13 @@ import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
+import java.util.Arrays;
 
 /** Checks the tables that follow the documents: changes, evictions, expiry of tombstones. One use. */
 final class IndexCheck {
@@ -83,6 +85,23 @@ final class IndexCheck {
                 "evicted",
                 key,
                 "the change index has no eviction at commit " + eviction.commit());
+    }
+
+    void purged(byte[] key, byte[] value) {
+        int collection = Keys.reader(key).skip(1).varint(Integer.MAX_VALUE);
+        image.names().collections.name(collection);
+        byte[] horizonKey = Keys.purgeHorizon(collection);
+        if (Arrays.equals(key, horizonKey)) {
+            PurgeRecords.decodeHorizon(key, value);
+            return;
+        }
+        long newest = PurgeRecords.Entry.decode(key, value).deletion().vv().maxHlc();
+        byte[] horizon = image.snapshot().get(horizonKey);
+        check.expect(
+                horizon != null && Long.compareUnsigned(newest, PurgeRecords.decodeHorizon(horizonKey, horizon)) <= 0,
+                "purge records",
+                key,
+                "it is newer than the horizon of its collection");
     }
 
     void tombstone(byte[] key, byte[] value) {

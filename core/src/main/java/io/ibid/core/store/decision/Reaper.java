@@ -6,6 +6,8 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.Corruption;
@@ -55,6 +57,7 @@ public final class Reaper {
     private final ToLongFunction<Token> toldUpTo;
     private byte @Nullable [] nextTombstone = Keys.tombstonesFrom(0);
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
+    private byte @Nullable [] nextPurgeRecord = Keys.purgeRecords();
     private long reaped;
 
     /** @param toldUpTo our own commit up to which the partner of a token was told of evictions */
@@ -65,7 +68,7 @@ public final class Reaper {
 
     /** Whether the walk has reached the end. */
     public boolean isDone() {
-        return nextTombstone == null && nextEviction == null;
+        return nextTombstone == null && nextEviction == null && nextPurgeRecord == null;
     }
 
     /** How many tombstones it has forgotten so far. */
@@ -80,19 +83,28 @@ public final class Reaper {
         List<Change.Evict> tombstones = new ArrayList<>();
         List<DocumentKey> evictions = new ArrayList<>();
         List<DocumentKey> copies = new ArrayList<>();
+        List<SidePut> removals = new ArrayList<>();
         if (nextTombstone != null) {
             nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
             nextEviction = told(head, nextEviction, evictions, copies);
+        } else if (nextPurgeRecord != null) {
+            nextPurgeRecord = expiredPurgeRecords(head, nextPurgeRecord, removals);
         }
         reaped += tombstones.size();
         long chainFrom = Math.max(0, head.commitId() - rule.chainCommitsKept);
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
-        return tombstones.isEmpty() && evictions.isEmpty() && copies.isEmpty() && !dropsChain
+        return tombstones.isEmpty() && evictions.isEmpty() && copies.isEmpty() && removals.isEmpty() && !dropsChain
                 ? Change.NOTHING
                 : new Change.Reap(
-                        head.lastTime(), tombstones, evictions, copies, chainFrom, head.effects(epochs.epoch));
+                        head.lastTime(),
+                        tombstones,
+                        evictions,
+                        copies,
+                        removals,
+                        chainFrom,
+                        head.effects(epochs.epoch));
     }
 
     /** Gives where the next step goes on; null at the end. */
@@ -151,6 +163,22 @@ public final class Reaper {
                         && StoreThreshold.STUB_COPY_MS.isExceededBy(
                                 head.wallMs() - HybridClock.milliseconds(stub.ownHlc()))) {
                     copies.add(image.documentKey(cursor.key(), 1));
+                }
+            }
+        }
+        return null;
+    }
+
+    private byte @Nullable [] expiredPurgeRecords(Head head, byte[] from, List<SidePut> removals) {
+        try (Cursor cursor = head.image().snapshot().scan(from, Keys.after(Keys.purgeRecords()), false)) {
+            for (int seen = 0; cursor.next(); seen++) {
+                if (seen == rule.batchSize) {
+                    return cursor.key();
+                }
+                long deletedMs =
+                        PurgeRecords.Entry.decode(cursor.key(), cursor.value()).hour() * HOUR_MS;
+                if (StoreThreshold.PURGE_RECORD_MS.isExceededBy(head.wallMs() - deletedMs)) {
+                    removals.add(new SidePut(cursor.key(), null));
                 }
             }
         }

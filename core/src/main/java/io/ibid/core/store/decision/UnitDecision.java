@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One use; confined to the holder of the writer turn.
  */
 final class UnitDecision {
+    private static final int STORED_DOT_BYTES_MIN = 3;
 
     private final Head head;
     private final Image image;
@@ -159,12 +161,21 @@ final class UnitDecision {
             needed.set(position);
         } else if (record == null && !isWanted(key, delta)) {
             unwanted.set(position);
-        } else if (!delta.vv().isAtMost(here)) {
+        } else if (delta.vv().isAtMost(here)) {
+            behind.set(position, !here.isAtMost(delta.vv()));
+        } else if (fits(record, here, delta)) {
             accept(position, delta, record == null);
             follow(key, here, delta.vv());
         } else {
-            behind.set(position, !here.isAtMost(delta.vv()));
+            refusals.add(Refusals.Reason.BOUNDS, key);
         }
+    }
+
+    /** Decodes the record only if it is large enough to come near a bound. */
+    private static boolean fits(@Nullable Record record, VersionVector here, Delta delta) {
+        int dotsAtMost = record == null ? 0 : record.sizeBytes() / STORED_DOT_BYTES_MIN;
+        return DocumentBounds.surelyFits(here.size(), dotsAtMost, delta)
+                || DocumentBounds.fits(record == null ? new Document() : record.document(), delta);
     }
 
     /** Notes what is new, and whether it should have been here before. */
@@ -225,6 +236,9 @@ final class UnitDecision {
         /** What deltas speak of that do not fit. One that comes later may bring it all the same. */
         VersionVector missing = VersionVector.EMPTY;
 
+        /** What the deltas bring that would take the document beyond a bound. A later deletion may cover it. */
+        VersionVector refused = VersionVector.EMPTY;
+
         VersionVector last = VersionVector.EMPTY;
 
         Course(@Nullable Record record) {
@@ -252,6 +266,8 @@ final class UnitDecision {
         if (!course.document.applicable(delta, ablation)
                 || (forgotten && !delta.floor().isAtMost(course.here))) {
             course.missing = course.missing.join(delta.vv());
+        } else if (!DocumentBounds.fits(course.document, delta)) {
+            course.refused = course.refused.join(delta.vv());
         } else if (course.document.merge(delta, 1, ablation).changed()) {
             course.news.add(position);
             head.observe(delta.vv());
@@ -259,7 +275,9 @@ final class UnitDecision {
     }
 
     private void conclude(DocumentKey key, Course course, int[] chain) {
-        if (!course.missing.isAtMost(course.document.vv())) {
+        if (!course.refused.isAtMost(course.document.vv())) {
+            refusals.add(Refusals.Reason.BOUNDS, key);
+        } else if (!course.missing.isAtMost(course.document.vv())) {
             needed.set(chain[0]);
             return;
         }

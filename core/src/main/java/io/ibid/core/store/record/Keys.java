@@ -4,6 +4,7 @@ import io.ibid.core.index.EntryFormat;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Sha256;
 import java.util.Arrays;
 import java.util.List;
 
@@ -21,6 +22,7 @@ public final class Keys {
     public static final byte CHAIN = 'H';
     public static final byte CHANGES = 'L';
     public static final byte META = 'M';
+    public static final byte PURGED = 'P';
     public static final byte TOKENS = 'R';
     public static final byte TOMBSTONES = 'T';
     public static final byte INDEX_ENTRIES = EntryFormat.TABLE;
@@ -36,6 +38,7 @@ public final class Keys {
             RetainedKeys.TABLE,
             CHANGES,
             META,
+            PURGED,
             TOKENS,
             TOMBSTONES,
             INDEX_ENTRIES);
@@ -43,6 +46,9 @@ public final class Keys {
     public static final int ACKNOWLEDGED = 0;
     public static final int ECHO = 1;
     public static final int REFUSAL_REPORT = 2;
+    private static final int PURGE_HORIZON = 0;
+    private static final int PURGE_RECORD = 1;
+    private static final int PURGED_ID_HASH_BYTES = 12;
     private static final int CHAIN_ENTRY = 0;
     private static final int CHAIN_BLOCK = 1;
 
@@ -91,6 +97,24 @@ public final class Keys {
                 .fixed32(hour)
                 .varint(collection)
                 .bytes(id.orderedKey())
+                .toByteArray();
+    }
+
+    public static byte[] purgeHorizon(int collection) {
+        return new ByteWriter(8).u8(PURGED).u8(PURGE_HORIZON).varint(collection).toByteArray();
+    }
+
+    /** The prefix of all purge records. */
+    public static byte[] purgeRecords() {
+        return new byte[] {PURGED, PURGE_RECORD};
+    }
+
+    public static byte[] purgeRecord(int collection, DocumentId id) {
+        byte[] hash = Arrays.copyOf(Sha256.digest().digest(id.bytes()), PURGED_ID_HASH_BYTES);
+        return new ByteWriter(24)
+                .bytes(purgeRecords())
+                .varint(collection)
+                .bytes(hash)
                 .toByteArray();
     }
 

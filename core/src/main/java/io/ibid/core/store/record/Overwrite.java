@@ -1,7 +1,7 @@
 package io.ibid.core.store.record;
 
 import io.ibid.core.crdt.Arrivals;
-import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Modification;
@@ -69,7 +69,12 @@ public final class Overwrite {
             values[field] = set.value();
         }
         TailReader tail = record.tail();
-        return tail.isPlain() && tail.vv().size() < Delta.ACTORS_MAX ? new Overwrite(record, values, tail) : null;
+        if (!tail.isPlain()) {
+            return null;
+        }
+        // At a bound the kernel decides whether this write still fits.
+        Overwrite overwrite = new Overwrite(record, values, tail);
+        return DocumentBounds.hasRoom(tail.vv().size(), overwrite.arrivals.size()) ? overwrite : null;
     }
 
     private static boolean isScalar(Value value) {

@@ -8,6 +8,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.partner.RoutingFields;
 import io.ibid.core.sync.partner.ScopedAccess;
+import io.ibid.core.sync.partner.TombstoneLife;
 import java.util.List;
 
 /** What the directions of a session need of the database around it. Loop only. */
@@ -25,6 +26,9 @@ public interface DirectionHost {
     Published published();
 
     Writer writer();
+
+    /** How long tombstones are kept here. */
+    TombstoneLife tombstones();
 
     Scratch scratch();
 

@@ -28,6 +28,16 @@ public record Partner(PeerKey peerKey, StoreId storeId, boolean isServer, long t
         return has(Message.Hello.REFUSALS);
     }
 
+    /** Whether it reads entries with any number of actors and dots. */
+    public boolean takesLargeVectors() {
+        return has(Message.Hello.LARGE_VECTORS);
+    }
+
+    /** Whether its stale copies of deleted documents shall be taken. */
+    public boolean resurrects() {
+        return has(Message.Hello.RESURRECTS);
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

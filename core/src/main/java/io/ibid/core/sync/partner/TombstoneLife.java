@@ -12,6 +12,7 @@ public final class TombstoneLife {
 
     private final boolean isServer;
     private long ownHours;
+    private boolean resurrects;
     /** The least that a server has told; 0: none has, or all keep them for ever. */
     private long serversHours;
 
@@ -32,6 +33,15 @@ public final class TombstoneLife {
     /** What the settings of this device say; 0: for ever. */
     public long ownHours() {
         return ownHours;
+    }
+
+    public void setResurrects(boolean resurrects) {
+        this.resurrects = resurrects;
+    }
+
+    /** Whether {@code stale_peer_policy} lets a stale copy bring a document back once its tombstone is purged. */
+    public boolean resurrects() {
+        return resurrects;
     }
 
     public void met(Partner partner) {

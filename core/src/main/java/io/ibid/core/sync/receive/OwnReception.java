@@ -22,6 +22,7 @@ final class OwnReception implements Reception {
     private final Predicate<DocumentKey> mayRead;
     private final boolean takesEverything;
     private final boolean hasEverything;
+    private final boolean resurrects;
     private final TreeSet<String> settled = new TreeSet<>();
     private final TreeMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
@@ -33,11 +34,13 @@ final class OwnReception implements Reception {
             Predicate<DocumentKey> mayWrite,
             Predicate<DocumentKey> mayRead,
             boolean takesEverything,
+            boolean resurrects,
             List<SubscriptionQuery> wanted,
             SortedSet<QueryKey> complete) {
         this.mayWrite = mayWrite;
         this.mayRead = mayRead;
         this.takesEverything = takesEverything;
+        this.resurrects = resurrects;
         this.hasEverything = complete.contains(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : wanted) {
             if (query.isUnfiltered() && complete.contains(QueryKey.of(query))) {
@@ -56,6 +59,11 @@ final class OwnReception implements Reception {
     @Override
     public boolean mayReveal(DocumentKey key) {
         return mayRead.test(key);
+    }
+
+    @Override
+    public boolean resurrects() {
+        return resurrects;
     }
 
     @Override

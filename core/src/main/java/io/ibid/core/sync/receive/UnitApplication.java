@@ -208,6 +208,7 @@ final class UnitApplication {
                         key -> access.mayWrite(partner, key),
                         key -> access.mayRead(partner, key),
                         host.config().isServer(),
+                        host.tombstones().resurrects() || partner.resurrects(),
                         host.wantedOf(partner),
                         host.downloads().inOrder()),
                 segments,

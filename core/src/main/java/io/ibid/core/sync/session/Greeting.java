@@ -59,6 +59,8 @@ final class Greeting {
                     Message.Hello.LANES
                             | Message.Hello.LAZY
                             | Message.Hello.REFUSALS
+                            | Message.Hello.LARGE_VECTORS
+                            | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                             | (config.compresses() ? Message.Hello.LZ4 : 0),
                     SyncThreshold.FRAME_BYTES.intValue(),
                     host.tombstones().ownHours(),

@@ -2,7 +2,6 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.partner.TombstoneLife;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
@@ -11,9 +10,6 @@ public interface SessionHost extends DirectionHost {
 
     /** Both sides have said HELLO. Fails the session when it shall not go on. */
     void greeted(Session session, byte[] nonce);
-
-    /** How long tombstones are kept here. */
-    TombstoneLife tombstones();
 
     /** What else is talked about on the links of sessions. */
     List<SideChannel> sideChannels();

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.supply;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.change.Change;
@@ -7,7 +8,9 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.SetAsideReason;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Which documents a partner may have, and the count of those kept away. Loop only. */
@@ -52,6 +55,12 @@ final class OutwardGate {
             return false;
         }
         return true;
+    }
+
+    /** Why the remote peer could not read this entry; null if it can. */
+    @Nullable
+    SetAsideReason violation(DocumentKey key, Delta delta, int recordBytes) {
+        return EntryBounds.violation(key, delta, recordBytes, partner.takesLargeVectors());
     }
 
     /** The remote peer could not read the record's entry. The document is set aside, and nothing else waits for it. */

@@ -7,7 +7,6 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
@@ -112,7 +111,7 @@ final class SupplyStream implements ChangeCursor.Sink {
         }
         boolean isDigest = isLazy && !isAwaited;
         Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(known);
-        SetAsideReason violation = EntryBounds.violation(key, delta, isDigest ? 0 : record.sizeBytes());
+        SetAsideReason violation = gate.violation(key, delta, isDigest ? 0 : record.sizeBytes());
         if (violation != null) {
             gate.unsendable(record, violation);
             return;

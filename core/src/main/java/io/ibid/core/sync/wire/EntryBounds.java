@@ -25,12 +25,19 @@ public final class EntryBounds {
      * Why the delta cannot be sent; null when it can.
      *
      * @param recordBytes the size of the stored record that the delta comes from
+     * @param takesLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
      */
-    public static @Nullable SetAsideReason violation(DocumentKey key, Delta delta, int recordBytes) {
-        if (!delta.isWithinBounds()) {
+    public static @Nullable SetAsideReason violation(
+            DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors) {
+        if (!takesLargeVectors && hasLargeVector(delta)) {
             return SetAsideReason.BOUNDS;
         }
         return isTooLarge(key, delta, recordBytes) ? SetAsideReason.TOO_LARGE : null;
+    }
+
+    private static boolean hasLargeVector(Delta delta) {
+        return SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(delta.vv().size())
+                || SyncThreshold.SMALL_ENTRY_DOTS.isExceededBy(delta.countDots());
     }
 
     /** A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even to encode. */

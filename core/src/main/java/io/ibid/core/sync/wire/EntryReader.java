@@ -143,7 +143,7 @@ final class EntryReader {
     }
 
     private VersionVector floor(ByteReader in, VersionVector knownVv) {
-        int size = VocabularyReader.vectorSize(in, 1);
+        int size = in.count(1);
         Actor[] actors = new Actor[size];
         long[] hlcs = new long[size];
         for (int i = 0; i < size; i++) {

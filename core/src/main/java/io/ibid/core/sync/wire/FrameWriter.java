@@ -1,6 +1,5 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
@@ -266,8 +265,7 @@ public final class FrameWriter {
         out.varint(wanted.size());
         for (Message.Wanted document : wanted) {
             words().document(out, document.key());
-            VersionVector vector = document.vector();
-            words().vector(out, vector);
+            words().heldVector(out, document.vector());
         }
     }
 

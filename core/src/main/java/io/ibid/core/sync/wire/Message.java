@@ -32,7 +32,7 @@ public sealed interface Message {
      * @param head the sender's newest durable commit
      * @param hlc the sender's hybrid clock
      * @param nonce 16 random bytes of this link
-     * @param capabilities {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}
+     * @param capabilities {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}, {@link #LARGE_VECTORS}, {@link #RESURRECTS}
      * @param frameBytesMax the greatest frame that the sender takes
      * @param tombstoneTtlHours 0: for ever
      * @param credential empty when none is needed
@@ -62,6 +62,10 @@ public sealed interface Message {
 
         /** {@link Refused} and {@link SetAside} are sent and understood. */
         public static final long REFUSALS = 8;
+        /** Entries may have any number of actors and dots. */
+        public static final long LARGE_VECTORS = 64;
+        /** The sender's {@code stale_peer_policy} is RESURRECT. */
+        public static final long RESURRECTS = 128;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

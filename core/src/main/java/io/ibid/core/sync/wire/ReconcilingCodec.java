@@ -37,7 +37,7 @@ final class ReconcilingCodec {
             case Reconciling.Want(List<Reconciling.Wanted> documents, boolean isLast) -> {
                 out.u8(WANT).u8(isLast ? 1 : 0).varint(documents.size());
                 for (Reconciling.Wanted document : documents) {
-                    words.vector(out.fixed64(document.hash()), document.vector());
+                    words.heldVector(out.fixed64(document.hash()), document.vector());
                 }
             }
             case Reconciling.Plain plain -> out.u8(PLAIN);

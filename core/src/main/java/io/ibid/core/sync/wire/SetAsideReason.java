@@ -23,7 +23,8 @@ public enum SetAsideReason {
 
     BOUNDS(
             "documentTooManyWriters",
-            "it has more writers or separate writes than a document may have; delete it, or evict it");
+            "it has more writers or separate writes than the receiver accepts; upgrade the receiver if it is of an earlier release,"
+                    + " or else delete or evict the document");
 
     private static final SetAsideReason[] BY_CODE = values();
 

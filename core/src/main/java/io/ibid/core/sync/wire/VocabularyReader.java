@@ -2,7 +2,6 @@ package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.CellCodec;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
@@ -54,7 +53,7 @@ final class VocabularyReader {
     }
 
     VersionVector vector(ByteReader in) {
-        int size = vectorSize(in, 2);
+        int size = in.count(2);
         if (size == 0) {
             return VersionVector.EMPTY;
         }
@@ -65,16 +64,6 @@ final class VocabularyReader {
             hlcs[i] = hlc(in);
         }
         return VersionVector.ofSorted(vectorActors, hlcs);
-    }
-
-    /** The number of entries of a vector, each of which takes at least so many bytes. */
-    static int vectorSize(ByteReader in, int bytesPerEntryMin) {
-        int size = in.count(bytesPerEntryMin);
-        if (size > Delta.ACTORS_MAX) {
-            throw new ProtocolException(
-                    "a version vector of " + size + " actors; " + Delta.ACTORS_MAX + " are allowed");
-        }
-        return size;
     }
 
     String collection(ByteReader in) {

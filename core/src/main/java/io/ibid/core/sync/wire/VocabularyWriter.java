@@ -70,6 +70,11 @@ final class VocabularyWriter {
         }
     }
 
+    /** Writes what a receiver has of a document. A large vector is written as empty, which asks for the whole document. */
+    void heldVector(ByteWriter out, VersionVector vector) {
+        vector(out, SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(vector.size()) ? VersionVector.EMPTY : vector);
+    }
+
     void collection(ByteWriter out, String collection) {
         int number = collections.numberOf(collection);
         out.varint(number);
