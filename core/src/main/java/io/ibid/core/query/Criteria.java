@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * meet, as far as its form tells; a disjunction needs those of all its operands. An empty list says that the condition never holds.
  */
 final class Criteria {
-    /** More criteria than this would cost an index more than they spare. */
-    private static final int COUNT_MAX = 1024;
 
     private final Function<Expression, @Nullable Value> constants;
 
@@ -52,7 +51,7 @@ final class Criteria {
             case Expression.Literal(int at, Value value) when !Truth.isTrue(value) -> List.of();
             default -> null;
         };
-        return criteria == null || criteria.size() > COUNT_MAX ? null : criteria;
+        return criteria == null || QueryThreshold.CONDITION_CRITERIA.isExceededBy(criteria.size()) ? null : criteria;
     }
 
     private @Nullable List<Criterion> ofAll(List<Expression> operands) {
@@ -148,7 +147,7 @@ final class Criteria {
     private static @Nullable List<Criterion> oneOf(List<Value> values, Path path) {
         List<Value> possible =
                 values.stream().filter(value -> !Truth.isAbsent(value)).toList();
-        if (possible.size() > COUNT_MAX) {
+        if (QueryThreshold.CONDITION_CRITERIA.isExceededBy(possible.size())) {
             return null;
         }
         return possible.isEmpty() ? List.of() : List.of(new Criterion.OneOf(path, possible));

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.expression.Limits;
@@ -9,8 +10,6 @@ import io.ibid.core.query.expression.Limits;
  * few loops in each other must not keep the device busy. The bounds are fixed, so that all peers come to the same answer.
  */
 final class FilterLimits implements Limits {
-    private static final int STEPS_MAX = 1_000_000;
-    private static final long MEMORY_BYTES_MAX = 16 << 20;
 
     private int steps;
     private long memoryBytes;
@@ -22,16 +21,16 @@ final class FilterLimits implements Limits {
 
     @Override
     public void check() {
-        if (++steps > STEPS_MAX) {
+        if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps)) {
             throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION, "a condition takes more than " + STEPS_MAX + " steps for one document");
+                    ErrorCode.QUERY_EXECUTION, "a condition takes more than " + QueryThreshold.FILTER_STEPS.intValue() + " steps for one document");
         }
     }
 
     @Override
     public boolean reserve(long bytes) {
         memoryBytes += bytes;
-        return memoryBytes <= MEMORY_BYTES_MAX;
+        return !QueryThreshold.FILTER_MEMORY_BYTES.isExceededBy(memoryBytes);
     }
 
     @Override

@@ -90,7 +90,73 @@ public enum QueryThreshold implements Threshold {
     EXAMINED_WAITING_COMMITS(Range.tunable(256, 1, 6)),
 
     /** An observer waits this long for memory that other work holds, and then reports that its query failed. */
-    OBSERVER_MEMORY_WAIT_MS(Range.limit(30_000));
+    OBSERVER_MEMORY_WAIT_MS(Range.limit(30_000)),
+
+    /** A condition with more alternatives is tested against every changed document instead of being indexed. */
+    CONDITION_CRITERIA(Range.tunable(1_024, 1, 3)),
+
+    /** The planner tries a union of index scans for this many OR conditions; a join that only a later one serves is refused. */
+    PLANNED_UNIONS(Range.limit(16)),
+
+    /** More spans of an index are sorted rather than merged, because a merge holds them all open. */
+    MERGED_INDEX_SPANS(Range.tunable(32, 1, 2)),
+
+    /** The planner estimates this many spans of a scan, and extrapolates to the others. */
+    ESTIMATED_INDEX_SPANS(Range.tunable(8, 1, 2)),
+
+    /** An estimate counts this many entries of a span, and goes by the size on disk beyond them. */
+    COUNTED_INDEX_ENTRIES(Range.tunable(16, 1, 3)),
+
+    /** A longer IN list is sorted and searched by bisection. */
+    LINEAR_IN_LIST_ELEMENTS(Range.tunable(8, 0, 2)),
+
+    /** A longer string is searched for with Knuth-Morris-Pratt, whose time is linear at worst. */
+    PLAIN_SEARCH_CHARS(Range.tunable(32, 1, 2)),
+
+    /** The ids that a statement has written are packed in blocks of this many. */
+    PACKED_WRITTEN_IDS(Range.tunable(256, 1, 4)),
+
+    /** A result lists this many warnings, and counts the others. */
+    STATEMENT_WARNINGS(Range.limit(10)),
+
+    /** A statement with a longer text is refused. */
+    STATEMENT_BYTES(Range.limit(1 << 20)),
+
+    /** A longer name in a statement is refused. */
+    NAME_BYTES(Range.limit(1_024)),
+
+    /** A function that would return a longer string fails. */
+    FUNCTION_RESULT_BYTES(Range.limit(1 << 20)),
+
+    /** A date_range with more dates fails. */
+    DATE_RANGE_ELEMENTS(Range.limit(10_000)),
+
+    /** A longer LIKE pattern is invalid: over long strings it would take seconds. */
+    LIKE_PATTERN_CHARS(Range.limit(4_096)),
+
+    /** A regular expression with more instructions is invalid: matching takes up to this many steps for each character. */
+    REGEX_INSTRUCTIONS(Range.limit(1_000)),
+
+    /** A legacy query that is nested deeper, or has a path with more steps, is refused. */
+    LEGACY_QUERY_LEVELS(Range.limit(100)),
+
+    /** A subscription's or observer's condition fails for a document that takes more loop steps. */
+    FILTER_STEPS(Range.limit(1_000_000)),
+
+    /** Likewise for a document that takes more memory. */
+    FILTER_MEMORY_BYTES(Range.limit(16 << 20)),
+
+    /** A statement that is nested deeper is refused. */
+    STATEMENT_NESTING_LEVELS(Range.limit(256)),
+
+    /** A value that is nested deeper is neither read nor written. A document counts as one level. */
+    VALUE_NESTING_LEVELS(Range.limit(256)),
+
+    /** A document id that is longer in canonical CBOR is refused. */
+    DOCUMENT_ID_BYTES(Range.limit(4_096)),
+
+    /** ADVISE judges indexes by this many documents, or fewer if they would take more than a quarter of the statement's memory. */
+    ADVISE_SAMPLE_DOCUMENTS(Range.limit(1_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -1,5 +1,6 @@
 package io.ibid.core.value;
 
+import io.ibid.core.threshold.QueryThreshold;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +91,8 @@ final class JsonReader {
     }
 
     private int enter(int depth) {
-        if (depth >= Nesting.MAX) {
-            throw error("nesting deeper than " + Nesting.MAX + " levels", at);
+        if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
+            throw error("nesting deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels", at);
         }
         return depth + 1;
     }

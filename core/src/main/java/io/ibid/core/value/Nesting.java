@@ -1,5 +1,7 @@
 package io.ibid.core.value;
 
+import io.ibid.core.threshold.QueryThreshold;
+
 /**
  * How deep arrays and structs may stand in each other. Every decoder refuses more, so that hostile input cannot exhaust the stack,
  * and every encoder too, so that nothing is written that no one could read back.
@@ -7,7 +9,7 @@ package io.ibid.core.value;
 public final class Nesting {
 
     /** The greatest depth: a scalar has depth 0, an array or struct one more than its deepest element. A document counts as 1. */
-    public static final int MAX = 256;
+    public static final int MAX = (int) QueryThreshold.VALUE_NESTING_LEVELS.range().production();
 
     private Nesting() {}
 
@@ -41,8 +43,8 @@ public final class Nesting {
 
     /** The depth one level further in; refuses to go below {@link #MAX}. */
     static int enter(int depth) {
-        if (depth >= MAX) {
-            throw new MalformedException("Nested deeper than " + MAX + " levels");
+        if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
+            throw new MalformedException("Nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels");
         }
         return depth + 1;
     }

@@ -160,6 +160,9 @@ public class LiveOracleTest {
                     document.append(",\"").append(name).append("\":").append(value(random));
                 }
             }
+            if (random.nextInt(8) == 0) { // a few documents are far larger than the others
+                document.append(",\"padding\":\"").append("x".repeat(1 << random.nextInt(15))).append('"');
+            }
             texts[i] = document.append('}').toString();
         }
         return texts;

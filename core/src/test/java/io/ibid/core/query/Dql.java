@@ -16,7 +16,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /** Runs statements in tests and says what they answer as JSON lines. */
-final class Dql {
+public final class Dql {
     final MapStore store = new MapStore();
     private StatementOptions options = StatementOptions.FLEXIBLE;
 
@@ -26,13 +26,13 @@ final class Dql {
     }
 
     /** Fills a collection with documents written as one JSON array. */
-    Dql with(String collection, String documents) {
+    public Dql with(String collection, String documents) {
         ((Value.Array) Json.parse(documents)).elements().forEach(it -> store.put(collection, (Value.Struct) it));
         return this;
     }
 
     /** The rows, or for a mutation the ids, one JSON text a line. */
-    String run(String statement, String arguments) {
+    public String run(String statement, String arguments) {
         try (Result result = result(statement, arguments)) {
             StringBuilder out = new StringBuilder();
             for (ResultRow row : result.rest()) {
@@ -48,17 +48,17 @@ final class Dql {
         }
     }
 
-    String run(String statement) {
+    public String run(String statement) {
         return run(statement, "{}");
     }
 
     /** The only value of the only row, as JSON; empty when it is MISSING. */
-    String value(String expression, String arguments) {
+    public String value(String expression, String arguments) {
         String row = run("SELECT " + expression + " AS v FROM system:dual", arguments);
         return row.equals("{}") ? "MISSING" : row.substring("{\"v\":".length(), row.length() - 1);
     }
 
-    String value(String expression) {
+    public String value(String expression) {
         return value(expression, "{}");
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Joins by whatever indexes there are give the rows of joins by none; a join that none serves is refused. */
-class JoinOracleTest {
+public class JoinOracleTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 30_000;
     private static final int STATEMENTS_PER_STORE = 50;
     private static final List<String> VALUES = List.of(
@@ -61,15 +61,24 @@ class JoinOracleTest {
             "Projector.Together");
 
     private final SortedMap<String, List<String>> leadingKeys = new TreeMap<>();
+    private final Coverage coverage = new Coverage();
+    private int rows;
+    private int refused;
+    private int ambiguous;
 
     @Test
     void engine_and_oracle_agree_over_joins() {
-        int rows = 0;
-        int refused = 0;
-        int ambiguous = 0;
-        Coverage coverage = new Coverage();
+        run(0, ROUNDS);
+        assertThat(rows).isGreaterThan(ROUNDS / 2);
+        coverage.requireEach(COVERED, 100);
+        assertThat(refused).as("refused").isBetween(ROUNDS / 20, ROUNDS / 2);
+        assertThat(ambiguous).as("ambiguous").isBetween(1, ROUNDS / 10);
+    }
+
+    /** Checks the statements of these seeds; the first is a multiple of 50, where a new store begins. */
+    public void run(int from, int to) {
         Dql dql = new Dql();
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (int seed = from; seed < to; seed++) {
             if (seed % STATEMENTS_PER_STORE == 0) {
                 dql = filled(seed);
             }
@@ -104,10 +113,6 @@ class JoinOracleTest {
             coverage.add(Planned.of(statement.text(), options, Value.Struct.EMPTY, Limits.of(0, 1 << 26))
                     .plan(dql.store));
         }
-        assertThat(rows).isGreaterThan(ROUNDS / 2);
-        coverage.requireEach(COVERED, 100);
-        assertThat(refused).as("refused").isBetween(ROUNDS / 20, ROUNDS / 2);
-        assertThat(ambiguous).as("ambiguous").isBetween(1, ROUNDS / 10);
     }
 
     /** The alias of the first term that no index leads to; null when there is none. */

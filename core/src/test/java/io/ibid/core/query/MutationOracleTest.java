@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
  * Generated mutations on the real store, with its real indexes, do to the documents what the reference says, answer what it says, and
  * what is then selected by whatever index is what a naive evaluator finds in a naive store.
  */
-class MutationOracleTest {
+public class MutationOracleTest {
     private static final int STORES = Boolean.getBoolean("ibid.long") ? 20_000 : 500;
     private static final int STATEMENTS_PER_STORE = 20;
     private static final int LEAST = 100;
@@ -65,7 +65,8 @@ class MutationOracleTest {
         return required;
     }
 
-    private void run(long seed) {
+    /** Runs the statements of one seed on a new store. */
+    public void run(long seed) {
         MutationCases writer = new MutationCases(seed);
         Random random = new Random(seed);
         NaiveStore naive = new NaiveStore();

@@ -2,6 +2,7 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
  * The engine and the naive evaluator give the same rows for generated SELECTs over generated documents, whatever indexes there are and
  * whatever is made of them.
  */
-class OracleTest {
+public class OracleTest {
     private static final int CASES = Boolean.getBoolean("ibid.long") ? 5_000_000 : 70_000;
     private static final int LEAST = 100;
     /** What the parser's tree does not keep. */
@@ -46,13 +47,14 @@ class OracleTest {
             "namespace default",
             "name in backticks");
 
-    @Test
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
-    void engine_and_oracle_agree() {
-        Coverage coverage = new Coverage();
-        int answered = 0;
-        long rows = 0;
-        for (OracleCase each : OracleCase.all(0, CASES)) {
+    /** Checks the cases of these seeds. */
+    public static void run(long from, long to) {
+        OracleCase.all(from, to).forEach(OracleTest::check);
+        OracleCase.merging(from, from + (to - from) / 4).forEach(OracleTest::check);
+    }
+
+    /** The rows, once they agree with the oracle's; null if both refuse the statement. */
+    private static @Nullable List<Value.Struct> check(OracleCase each) {
             Answers expected = each.expected();
             List<Value.Struct> actual;
             try {
@@ -61,12 +63,26 @@ class OracleTest {
                 assertThat(expected)
                         .as("%s is refused: %s", each, refused.getMessage())
                         .isNull();
-                continue;
+                return null;
             } catch (AssertionError | RuntimeException broken) {
                 throw new AssertionError(each.toString(), broken);
             }
             if (expected != null && !expected.allow(actual)) {
                 assertThat(actual).as("%s by %s", each, each.plan()).isEqualTo(expected.first());
+            }
+return actual;
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void engine_and_oracle_agree() {
+        Coverage coverage = new Coverage();
+        int answered = 0;
+        long rows = 0;
+        for (OracleCase each : OracleCase.all(0, CASES)) {
+            List<Value.Struct> actual = check(each);
+            if (actual == null) {
+                continue;
             }
             answered++;
             rows += actual.size();

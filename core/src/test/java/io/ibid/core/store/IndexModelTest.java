@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Indexes through everything that happens to a store: they say what the documents say, for every statement. */
-class IndexModelTest {
+public class IndexModelTest {
 
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 5_000 : 150;
 
@@ -36,6 +36,8 @@ class IndexModelTest {
             "{}",
             "\"" + LONG + "a\"",
             "\"" + LONG + "b\"",
+            "\"" + LONG + "b" + LONG + "a\"",
+            "\"" + LONG + "b" + LONG.repeat(8) + "\"",
             "[\"" + LONG + "\",1]");
 
     private static final String[][] KEYS = {
@@ -59,7 +61,8 @@ class IndexModelTest {
         assertThat(resets).isGreaterThan(SEEDS);
     }
 
-    private static int run(int seed) {
+    /** Plays one history, and returns how often a cursor was moved to another span. */
+    public static int run(int seed) {
         Workload workload = new Workload(seed);
         workload.values = VALUES;
         List<Value> values = new ArrayList<>();

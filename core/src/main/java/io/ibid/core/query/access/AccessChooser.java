@@ -1,5 +1,6 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -34,8 +35,6 @@ public final class AccessChooser {
     private static final double SPAN = 3;
     private static final double SORTED_ROW = 1.5;
 
-    /** Spans that are asked for their size; the others are taken for like them. */
-    static final int SPANS_ESTIMATED_MAX = 8;
 
     private final Access access;
     private final Demand demand;
@@ -308,7 +307,7 @@ public final class AccessChooser {
     }
 
     private double estimate(IndexShape index, List<Span> spans) {
-        int asked = Math.min(spans.size(), SPANS_ESTIMATED_MAX);
+        int asked = QueryThreshold.ESTIMATED_INDEX_SPANS.cap(spans.size());
         double entries = 0;
         for (Span span : spans.subList(0, asked)) {
             entries += span.equals(Span.ALL) ? total : source.estimate(index, span);

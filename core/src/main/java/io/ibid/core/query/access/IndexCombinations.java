@@ -1,5 +1,6 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.Directives;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class IndexCombinations {
     private static final double DEDUPLICATED_ROW = 0.3;
 
-    /** Each try looks at all conditions, so a statement of ten thousand ORs would be planned for minutes. */
-    private static final int UNIONS_TRIED_MAX = 16;
 
     private final AccessChooser chooser;
     private final Access access;
@@ -48,7 +47,7 @@ final class IndexCombinations {
     List<AccessChooser.Option> unions() {
         List<AccessChooser.Option> unions = new ArrayList<>();
         int tried = 0;
-        for (int i = 0; i < conditions.size() && tried < UNIONS_TRIED_MAX; i++) {
+        for (int i = 0; i < conditions.size() && !QueryThreshold.PLANNED_UNIONS.isReachedBy(tried); i++) {
             if (conditions.get(i) instanceof Restriction.Any(List<Restriction> branches)) {
                 tried++;
                 AccessChooser.Option union = union(i, branches);

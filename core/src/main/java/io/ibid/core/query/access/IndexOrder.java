@@ -1,5 +1,6 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Term;
@@ -18,8 +19,6 @@ enum IndexOrder {
     /** When it is read from its end, but entries with the same keys by ascending id. */
     STABLE_REVERSE;
 
-    /** Spans that are held open together to merge them. */
-    private static final int MERGED_MAX = 32;
 
     /**
      * How far the entries of an index come in a wanted order.
@@ -47,7 +46,7 @@ enum IndexOrder {
      */
     static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<Demand.OrderKey> wanted) {
         int fixed = spans.fixedKeys();
-        int last = spans.spans().size() > MERGED_MAX ? fixed : Math.max(fixed, spans.steadyKeys());
+        int last = QueryThreshold.MERGED_INDEX_SPANS.isExceededBy(spans.spans().size()) ? fixed : Math.max(fixed, spans.steadyKeys());
         for (int from = fixed; from <= last; from++) {
             Beginning beginning = beginning(index.keys(), fixed, from, wanted);
             if (beginning.keys() == wanted.size()) {

@@ -1,5 +1,6 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
@@ -64,7 +65,7 @@ public final class ScanWay {
     }
 
     private static double documents(Source source, Term term, List<Span> spans) {
-        List<Span> asked = spans.subList(0, Math.min(spans.size(), AccessChooser.SPANS_ESTIMATED_MAX));
+        List<Span> asked = spans.subList(0, QueryThreshold.ESTIMATED_INDEX_SPANS.cap(spans.size()));
         double documents = 0;
         for (Span span : asked) {
             documents += source.estimate(term.collection(), span);

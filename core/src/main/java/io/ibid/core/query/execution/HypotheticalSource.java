@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.access.IndexSpans;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * sample of the documents.
  */
 final class HypotheticalSource implements Source {
-    private static final int SAMPLED_MAX = 1000;
-
     private final Source source;
     private final Scope scope;
     private final List<IndexShape> added;
@@ -68,11 +67,16 @@ final class HypotheticalSource implements Source {
     /** The first documents, which are as good as any: their order says nothing but what the ids do. */
     private List<Row> sample(String collection) {
         List<Row> sample = new ArrayList<>();
+        long bytesLeft = scope.limits.availableBytes() / 4;
         try (Rows rows = source.scan(collection, Typing.FLEXIBLE)) {
-            for (Row row = rows.next(); row != null && sample.size() < SAMPLED_MAX; row = rows.next()) {
+            for (Row row = rows.next(); row != null && !QueryThreshold.ADVISE_SAMPLE_DOCUMENTS.isReachedBy(sample.size()); row = rows.next()) {
                 scope.limits.check();
                 scope.memory().grow(row.memoryBytes(), "ADVISE", "give statements more memory");
                 sample.add(row);
+                bytesLeft -= row.memoryBytes();
+                if (bytesLeft < 0) {
+                    break;
+                }
             }
         }
         return sample;

@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Nesting;
@@ -23,9 +24,9 @@ final class Storable {
     }
 
     private static int enter(int depth) {
-        if (depth >= Nesting.MAX) {
+        if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
             throw new IbidException(
-                    ErrorCode.QUERY_INVALID, "a document cannot be nested deeper than " + Nesting.MAX + " levels");
+                    ErrorCode.QUERY_INVALID, "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels");
         }
         return depth + 1;
     }

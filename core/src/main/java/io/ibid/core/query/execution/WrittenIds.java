@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * before. Filled by the statement, then read by any thread.
  */
 final class WrittenIds extends AbstractList<Value> {
-    private static final int PER_BLOCK = 256;
+    private final int perBlock = QueryThreshold.PACKED_WRITTEN_IDS.intValue();
 
     private final List<byte[]> blocks = new ArrayList<>();
     private final List<Value> latest = new ArrayList<>();
@@ -28,7 +29,7 @@ final class WrittenIds extends AbstractList<Value> {
     /** Gives by how many bytes what is packed has grown. */
     int append(Value id) {
         latest.add(id);
-        if (latest.size() < PER_BLOCK) {
+        if (!QueryThreshold.PACKED_WRITTEN_IDS.observe(latest.size() >= perBlock)) {
             return 0;
         }
         blocks.add(pack(latest));
@@ -38,21 +39,21 @@ final class WrittenIds extends AbstractList<Value> {
 
     @Override
     public int size() {
-        return blocks.size() * PER_BLOCK + latest.size();
+        return blocks.size() * perBlock + latest.size();
     }
 
     @Override
     public Value get(int index) {
-        int block = Objects.checkIndex(index, size()) / PER_BLOCK;
+        int block = Objects.checkIndex(index, size()) / perBlock;
         if (block == blocks.size()) {
-            return latest.get(index % PER_BLOCK);
+            return latest.get(index % perBlock);
         }
         Unpacked unpacked = lastRead;
         if (unpacked == null || unpacked.block != block) {
             unpacked = new Unpacked(block, unpack(blocks.get(block)));
             lastRead = unpacked;
         }
-        return unpacked.ids.get(index % PER_BLOCK);
+        return unpacked.ids.get(index % perBlock);
     }
 
     private static byte[] pack(List<Value> ids) {
@@ -67,8 +68,8 @@ final class WrittenIds extends AbstractList<Value> {
         return out.toByteArray();
     }
 
-    private static List<Value> unpack(byte[] block) {
-        List<Value> ids = new ArrayList<>(PER_BLOCK);
+    private List<Value> unpack(byte[] block) {
+        List<Value> ids = new ArrayList<>(perBlock);
         ByteReader in = new ByteReader(block);
         ByteWriter id = new ByteWriter();
         while (in.remaining() > 0) {

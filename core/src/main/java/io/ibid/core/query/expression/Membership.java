@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -8,7 +9,6 @@ import java.util.List;
 
 /** A list to look values up in: sorted when it is long, so that IN over thousands of elements stays cheap per row. */
 final class Membership {
-    private static final int LINEAR_MAX = 8;
 
     private final Value[] elements;
     private final boolean open;
@@ -27,7 +27,7 @@ final class Membership {
             }
         }
         Value[] elements = Arrays.copyOf(present, size);
-        if (size > LINEAR_MAX) {
+        if (QueryThreshold.LINEAR_IN_LIST_ELEMENTS.isExceededBy(size)) {
             Arrays.sort(elements, ValueOrder.TOTAL);
         }
         return new Membership(elements, size < list.size());
@@ -50,7 +50,7 @@ final class Membership {
         if (Truth.isAbsent(x)) {
             return x;
         }
-        if (elements.length > LINEAR_MAX) {
+        if (QueryThreshold.LINEAR_IN_LIST_ELEMENTS.isExceededBy(elements.length)) {
             if (Arrays.binarySearch(elements, x, ValueOrder.TOTAL) >= 0) {
                 return Value.TRUE;
             }

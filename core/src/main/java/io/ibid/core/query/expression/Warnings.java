@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.Map;
 
 /** Collects the warnings of one preparation or execution. Keeps the first ten and counts the rest. */
 public final class Warnings {
-    private static final int KEPT_MAX = 10;
 
     private final List<Warning> kept = new ArrayList<>(0);
     private final Map<String, Long> countsByText = new LinkedHashMap<>(0);
@@ -25,7 +25,7 @@ public final class Warnings {
 
     public void add(Warning warning) {
         total++;
-        if (kept.size() < KEPT_MAX) {
+        if (!QueryThreshold.STATEMENT_WARNINGS.isReachedBy(kept.size())) {
             kept.add(warning);
         }
     }
@@ -49,7 +49,7 @@ public final class Warnings {
     public List<Warning> list() {
         List<Warning> list = new ArrayList<>(kept);
         countsByText.forEach((text, count) -> {
-            if (list.size() < KEPT_MAX) {
+            if (!QueryThreshold.STATEMENT_WARNINGS.isReachedBy(list.size())) {
                 list.add(new Warning(null, text + (count == 1 ? " once" : " " + count + " times")));
             }
         });

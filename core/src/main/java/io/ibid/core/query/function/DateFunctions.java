@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * first date was, in its offset, unless a format or zone is given. What is no date gives MISSING.
  */
 final class DateFunctions {
-    private static final int RANGE_SIZE_MAX = 10_000;
 
     private DateFunctions() {}
 
@@ -142,9 +142,9 @@ final class DateFunctions {
             if (time == null || (step > 0 ? !time.isBefore(end.time()) : !time.isAfter(end.time()))) {
                 return new Value.Array(dates);
             }
-            if (dates.size() == RANGE_SIZE_MAX) {
+            if (QueryThreshold.DATE_RANGE_ELEMENTS.isReachedBy(dates.size())) {
                 throw new IbidException(
-                        ErrorCode.QUERY_EVALUATION, "date_range gives more than " + RANGE_SIZE_MAX + " dates");
+                        ErrorCode.QUERY_EVALUATION, "date_range gives more than " + QueryThreshold.DATE_RANGE_ELEMENTS.intValue() + " dates");
             }
             Value date = result("date_range", time, start.text(), arguments, 4, in);
             if (Truth.isMissing(date)) {

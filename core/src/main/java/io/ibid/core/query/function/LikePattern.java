@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * matter, so nothing is ever tried again and the time is at most text length times pattern length.
  */
 public final class LikePattern {
-    /** The longest pattern, in chars. Long patterns over long texts would take seconds, and nobody writes them. */
-    private static final int LENGTH_MAX = 4096;
 
     private static final int ANY_ONE = -1;
     private static final int[] EMPTY = new int[0];
@@ -35,7 +34,7 @@ public final class LikePattern {
      * @return null when the pattern is too long
      */
     public static @Nullable LikePattern compile(String pattern, int escape, boolean ignoreCase) {
-        if (pattern.length() > LENGTH_MAX) {
+        if (QueryThreshold.LIKE_PATTERN_CHARS.isExceededBy(pattern.length())) {
             return null;
         }
         List<int[]> segments = new ArrayList<>();

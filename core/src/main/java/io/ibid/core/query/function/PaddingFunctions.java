@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.BitSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class PaddingFunctions {
         if (filling.isEmpty()) {
             return arguments[0];
         }
-        if (wanted > TextFunctions.RESULT_BYTES_MAX) {
+        if (QueryThreshold.FUNCTION_RESULT_BYTES.isExceededBy(wanted)) {
             throw TextFunctions.tooLong(name);
         }
         int[] points = filling.codePoints().toArray();
@@ -86,7 +87,7 @@ final class PaddingFunctions {
         if (text.isEmpty() || times <= 0) {
             return Value.of("");
         }
-        if (times > TextFunctions.RESULT_BYTES_MAX / TextFunctions.utf8Length(text)) {
+        if (QueryThreshold.FUNCTION_RESULT_BYTES.observe(times > QueryThreshold.FUNCTION_RESULT_BYTES.value() / TextFunctions.utf8Length(text))) {
             throw TextFunctions.tooLong("repeat");
         }
         return Value.of(text.repeat((int) times));

@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -8,8 +9,6 @@ import java.util.Deque;
  * multiply: {@code ((a{1000}){1000}){1000}} would be a billion of them out of 24 characters. RE2 for Java does not guard against that.
  */
 final class RegularExpressionSize {
-    /** The most instructions; matching takes up to this many steps per character. */
-    static final long MAX = 1_000;
 
     private final String expression;
     private int at;
@@ -29,7 +28,7 @@ final class RegularExpressionSize {
 
     private long read() {
         Deque<Long> outer = new ArrayDeque<>();
-        while (at < expression.length() && sum + last <= MAX) {
+        while (at < expression.length() && sum + last <= QueryThreshold.REGEX_INSTRUCTIONS.intValue()) {
             char c = expression.charAt(at++);
             switch (c) {
                 case '\\' -> escape();
@@ -117,7 +116,7 @@ final class RegularExpressionSize {
         for (String bound : bounds.split(",", -1)) {
             times = bound.isEmpty() ? times + 1 : Math.max(times, Long.parseLong(bound));
         }
-        last = Math.min(MAX + 1, Math.max(last, 1) * times);
+        last = Math.min(QueryThreshold.REGEX_INSTRUCTIONS.intValue() + 1, Math.max(last, 1) * times);
         at = end + 1;
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -95,7 +96,7 @@ public final class RegularExpressions {
     }
 
     private static @Nullable Pattern compiled(String expression, int bits) {
-        if (RegularExpressionSize.of(expression) > RegularExpressionSize.MAX) {
+        if (QueryThreshold.REGEX_INSTRUCTIONS.isExceededBy(RegularExpressionSize.of(expression))) {
             return null;
         }
         try {
@@ -121,7 +122,7 @@ public final class RegularExpressions {
     }
 
     private static String fault(String expression) {
-        if (RegularExpressionSize.of(expression) > RegularExpressionSize.MAX) {
+        if (QueryThreshold.REGEX_INSTRUCTIONS.isExceededBy(RegularExpressionSize.of(expression))) {
             return "it is too large, repetitions counted out";
         }
         try {

@@ -1,5 +1,7 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.query.syntax.TextLength;
+import io.ibid.core.threshold.QueryThreshold;
 import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -12,8 +14,6 @@ import java.util.Locale;
 /** The functions over text. Positions and lengths count code points from 0. */
 final class TextFunctions {
 
-    /** The longest text a function may make, in bytes of UTF-8. */
-    static final int RESULT_BYTES_MAX = 1 << 20;
 
     /** The operator {@code ||}. */
     static final Function CONCATENATION = Function.strict("||", 2, 2, (a, in) -> concat("||", a, in));
@@ -180,14 +180,13 @@ final class TextFunctions {
     }
 
     static void requireShort(String name, CharSequence result) {
-        if (result.length() > RESULT_BYTES_MAX / 3
-                && result.toString().getBytes(StandardCharsets.UTF_8).length > RESULT_BYTES_MAX) {
+        if (TextLength.exceeds(result, QueryThreshold.FUNCTION_RESULT_BYTES)) {
             throw tooLong(name);
         }
     }
 
     static IbidException tooLong(String name) {
         return new IbidException(
-                ErrorCode.QUERY_EVALUATION, "the result of " + name + " is longer than " + RESULT_BYTES_MAX + " bytes");
+                ErrorCode.QUERY_EVALUATION, "the result of " + name + " is longer than " + QueryThreshold.FUNCTION_RESULT_BYTES.intValue() + " bytes");
     }
 }

@@ -1,12 +1,12 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.threshold.QueryThreshold;
+
 /**
  * Looks for a text in others. In linear time also where the text nearly fits everywhere (Knuth, Morris and Pratt, 1977), which the JDK's own
  * search does not promise. Immutable.
  */
 final class TextSearch {
-    /** Up to this length the JDK is faster at worst, too. */
-    private static final int SHORT = 32;
 
     private final String part;
     /** For each beginning of the text how much of its end is a beginning as well. */
@@ -14,7 +14,7 @@ final class TextSearch {
 
     TextSearch(String part) {
         this.part = part;
-        this.borders = new int[part.length() <= SHORT ? 0 : part.length()];
+        this.borders = new int[QueryThreshold.PLAIN_SEARCH_CHARS.isExceededBy(part.length()) ? part.length() : 0];
         for (int i = 1, border = 0; i < borders.length; i++) {
             border = step(border, part.charAt(i));
             borders[i] = border;

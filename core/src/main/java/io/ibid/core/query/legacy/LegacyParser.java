@@ -1,5 +1,6 @@
 package io.ibid.core.query.legacy;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.legacy.LegacyToken.Kind;
 import io.ibid.core.query.syntax.Expression;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses one condition by recursive descent, into DQL's tree. Confinement: one call. */
 final class LegacyParser {
-    /** Far below what DQL allows, because some of these levels are two there. */
-    private static final int NESTING_MAX = 100;
 
     private static final String ARGUMENTS = "$args";
     private static final Pattern PARAMETER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -249,8 +248,8 @@ final class LegacyParser {
         Expression path = start;
         for (int steps = 0; ; steps++) {
             LegacyToken sign = peek();
-            if (steps > NESTING_MAX) {
-                throw error("the path has more than " + NESTING_MAX + " steps", sign);
+            if (QueryThreshold.LEGACY_QUERY_LEVELS.isExceededBy(steps)) {
+                throw error("the path has more than " + QueryThreshold.LEGACY_QUERY_LEVELS.intValue() + " steps", sign);
             }
             if (accept(".")) {
                 path = LegacyTerms.member(
@@ -313,8 +312,8 @@ final class LegacyParser {
 
     private void enter(LegacyToken token) {
         depth++;
-        if (depth > NESTING_MAX) {
-            throw error("the condition is nested deeper than " + NESTING_MAX + " levels", token);
+        if (QueryThreshold.LEGACY_QUERY_LEVELS.isExceededBy(depth)) {
+            throw error("the condition is nested deeper than " + QueryThreshold.LEGACY_QUERY_LEVELS.intValue() + " levels", token);
         }
     }
 

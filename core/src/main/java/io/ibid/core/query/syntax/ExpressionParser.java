@@ -265,14 +265,10 @@ final class ExpressionParser {
     /** Declares a tree that stands one above children of that height. */
     void rise(int childrenHeight) {
         height = childrenHeight + 1;
-        if (height > in.nestingMax()) {
-            throw in.tooDeep();
-        }
+        in.requireLevels(height);
     }
 
     private void enter() {
-        if (++depth > in.nestingMax()) {
-            throw in.tooDeep();
-        }
+        in.requireLevels(++depth);
     }
 }

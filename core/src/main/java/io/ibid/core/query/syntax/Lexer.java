@@ -1,5 +1,7 @@
 package io.ibid.core.query.syntax;
 
+import io.ibid.core.threshold.QueryThreshold;
+
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
 /**
@@ -9,8 +11,6 @@ import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
  * the start of the text or right after SELECT, and a plain comment anywhere else.
  */
 final class Lexer {
-    /** The longest name, in bytes of UTF-8. */
-    static final int NAME_BYTES_MAX = 1024;
 
     /** {@code EXPLAIN ADVISE AND PROVISION}. */
     private static final int EXPLAINING_TOKENS_MAX = 4;
@@ -143,8 +143,8 @@ final class Lexer {
             end++;
         }
         at = end;
-        if (end - start > NAME_BYTES_MAX) {
-            throw error("the name is longer than " + NAME_BYTES_MAX + " bytes", start);
+        if (QueryThreshold.NAME_BYTES.isExceededBy(end - start)) {
+            throw error("the name is longer than " + QueryThreshold.NAME_BYTES.intValue() + " bytes", start);
         }
         return Keywords.find(text, start, end, hash);
     }

@@ -2,6 +2,7 @@ package io.ibid.core.query.syntax;
 
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +23,8 @@ final class Literals {
     /** The content of a quoted name. */
     String quotedName(int start, int end) {
         String name = text.substring(start + 1, end - 1).replace("``", "`");
-        if (name.length() * 3 > Lexer.NAME_BYTES_MAX
-                && name.getBytes(StandardCharsets.UTF_8).length > Lexer.NAME_BYTES_MAX) {
-            throw error("the name is longer than " + Lexer.NAME_BYTES_MAX + " bytes", start);
+        if (TextLength.exceeds(name, QueryThreshold.NAME_BYTES)) {
+            throw error("the name is longer than " + QueryThreshold.NAME_BYTES.intValue() + " bytes", start);
         }
         requirePairs(name, start);
         return name;

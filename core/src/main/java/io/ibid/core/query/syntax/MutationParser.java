@@ -135,9 +135,7 @@ final class MutationParser {
             throw in.expected("= or ->");
         }
         if (in.accept(TokenKind.OPEN)) {
-            if (depth == in.nestingMax()) {
-                throw in.tooDeep();
-            }
+            in.requireLevels(depth + 1);
             List<Assignment> operations = new ArrayList<>();
             do {
                 operations.add(set(depth + 1));

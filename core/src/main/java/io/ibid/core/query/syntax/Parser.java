@@ -1,5 +1,6 @@
 package io.ibid.core.query.syntax;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Parser {
 
     /** How high a tree may be and how deep brackets may be nested. */
-    public static final int NESTING_MAX = 256;
+    public static final int NESTING_MAX = (int) QueryThreshold.STATEMENT_NESTING_LEVELS.range().production();
 
     /**
      * How deep a text may nest that is read wherever it comes up. A level takes up to 5 KB of stack, depending on what the compilers have made
@@ -19,8 +20,6 @@ public final class Parser {
      */
     public static final int SHALLOW = 64;
 
-    /** The longest statement, in bytes of UTF-8. */
-    public static final int TEXT_BYTES_MAX = 1 << 20;
 
     private final TokenReader in;
     private final ExpressionParser expressions;
@@ -28,9 +27,8 @@ public final class Parser {
     private final MutationParser mutations;
 
     private Parser(String text, boolean withPlaces, int nestingMax) {
-        if (text.length() > TEXT_BYTES_MAX / 3
-                && (text.length() > TEXT_BYTES_MAX || text.getBytes(StandardCharsets.UTF_8).length > TEXT_BYTES_MAX)) {
-            String tooLong = "the statement is longer than " + TEXT_BYTES_MAX + " bytes";
+        if (TextLength.exceeds(text, QueryThreshold.STATEMENT_BYTES)) {
+            String tooLong = "the statement is longer than " + QueryThreshold.STATEMENT_BYTES.intValue() + " bytes";
             throw QueryException.at(ErrorCode.QUERY_INVALID, tooLong, text, 0);
         }
         in = new TokenReader(text, withPlaces, nestingMax);
@@ -46,7 +44,7 @@ public final class Parser {
      *     query/unsupported} for clauses of other SQL dialects
      */
     public static Command parse(String text) {
-        return parse(text, NESTING_MAX);
+        return parse(text, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
     }
 
     /** As {@link #parse(String)}, of a text that may not nest deeper than that. */
@@ -74,13 +72,13 @@ public final class Parser {
 
     /** Parses one expression. */
     public static Expression parseExpression(String text) {
-        Parser parser = new Parser(text, true, NESTING_MAX);
+        Parser parser = new Parser(text, true, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
         return parser.whole(parser.expressions.parse());
     }
 
     /** Parses a statement into a tree whose places are all 0, so that trees of differently laid out texts can be compared. */
     static Command parseWithoutPlaces(String text) {
-        Parser parser = new Parser(text, false, NESTING_MAX);
+        Parser parser = new Parser(text, false, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
         return parser.whole(parser.command(null));
     }
 

@@ -183,9 +183,7 @@ final class SelectParser {
     }
 
     private List<Command.FieldDefinition> definitions(int depth) {
-        if (depth > in.nestingMax()) {
-            throw in.tooDeep();
-        }
+        in.requireLevels(depth);
         in.expect(TokenKind.OPEN);
         List<Command.FieldDefinition> definitions = new ArrayList<>();
         do {

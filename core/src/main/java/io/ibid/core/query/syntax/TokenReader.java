@@ -3,6 +3,7 @@ package io.ibid.core.query.syntax;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,9 +153,7 @@ final class TokenReader {
         List<String> names = new ArrayList<>();
         names.add(head);
         while (accept(TokenKind.DOT)) {
-            if (names.size() == nestingMax) {
-                throw tooDeep();
-            }
+            requireLevels(names.size() + 1);
             names.add(member());
         }
         return names;
@@ -258,12 +257,11 @@ final class TokenReader {
         return index;
     }
 
-    int nestingMax() {
-        return nestingMax;
-    }
-
-    QueryException tooDeep() {
-        return error(Parser.tooDeep(nestingMax));
+    /** Refuses a statement that is nested deeper than this reader allows. */
+    void requireLevels(int levels) {
+        if (QueryThreshold.STATEMENT_NESTING_LEVELS.observe(levels > nestingMax)) {
+            throw error(Parser.tooDeep(nestingMax));
+        }
     }
 
     QueryException error(String message) {

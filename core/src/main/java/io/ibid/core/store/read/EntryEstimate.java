@@ -1,5 +1,6 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.Span;
@@ -14,7 +15,6 @@ import io.ibid.core.store.record.Keys;
  */
 final class EntryEstimate {
 
-    private static final int COUNTED_MAX = 16;
 
     private EntryEstimate() {}
 
@@ -28,7 +28,7 @@ final class EntryEstimate {
             return documents;
         }
         int counted = count(image.snapshot(), range);
-        if (counted < COUNTED_MAX) {
+        if (!QueryThreshold.COUNTED_INDEX_ENTRIES.isReachedBy(counted)) {
             return counted;
         }
         byte[] first = index.format().first();
@@ -41,7 +41,7 @@ final class EntryEstimate {
     private static int count(Snapshot snapshot, SpanRange range) {
         int counted = 0;
         try (Cursor cursor = snapshot.scan(range.from(), range.to(), false)) {
-            while (counted < COUNTED_MAX && cursor.next()) {
+            while (counted < QueryThreshold.COUNTED_INDEX_ENTRIES.intValue() && cursor.next()) {
                 counted++;
             }
         }

@@ -3,6 +3,7 @@ package io.ibid.core.query.syntax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.time.Duration;
@@ -142,11 +143,11 @@ class ParserTest {
 
     @Test
     void texts_and_names_have_limits() {
-        assertThatThrownBy(() -> Parser.parse("SELECT '" + "x".repeat(Parser.TEXT_BYTES_MAX) + "'"))
+        assertThatThrownBy(() -> Parser.parse("SELECT '" + "x".repeat(QueryThreshold.STATEMENT_BYTES.intValue()) + "'"))
                 .hasMessageStartingWith("the statement is longer than 1048576 bytes (line 1, column 1)");
-        assertThatThrownBy(() -> Parser.parse("SELECT '" + "€".repeat(Parser.TEXT_BYTES_MAX / 3) + "'"))
+        assertThatThrownBy(() -> Parser.parse("SELECT '" + "€".repeat(QueryThreshold.STATEMENT_BYTES.intValue() / 3) + "'"))
                 .hasMessageStartingWith("the statement is longer than 1048576 bytes");
-        Parser.parse("SELECT '" + "x".repeat(Parser.TEXT_BYTES_MAX - 9) + "'");
+        Parser.parse("SELECT '" + "x".repeat(QueryThreshold.STATEMENT_BYTES.intValue() - 9) + "'");
         Parser.parse("SELECT " + "x".repeat(1024));
         Parser.parse("SELECT `" + "é".repeat(512) + "`");
         assertThatThrownBy(() -> Parser.parse("SELECT " + "x".repeat(1025)))
