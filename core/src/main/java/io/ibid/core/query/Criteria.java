@@ -1,10 +1,10 @@
 package io.ibid.core.query;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.Operator;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;

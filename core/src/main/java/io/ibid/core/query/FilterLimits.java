@@ -1,9 +1,9 @@
 package io.ibid.core.query;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.expression.Limits;
+import io.ibid.core.threshold.QueryThreshold;
 
 /**
  * What one test of one document may cost. Conditions come from other peers too, and are tested where nobody waits for a single one: a
@@ -23,7 +23,9 @@ final class FilterLimits implements Limits {
     public void check() {
         if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps)) {
             throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION, "a condition takes more than " + QueryThreshold.FILTER_STEPS.intValue() + " steps for one document");
+                    ErrorCode.QUERY_EXECUTION,
+                    "a condition takes more than " + QueryThreshold.FILTER_STEPS.intValue()
+                            + " steps for one document");
         }
     }
 

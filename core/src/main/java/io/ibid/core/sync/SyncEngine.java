@@ -6,6 +6,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
@@ -92,7 +93,8 @@ public final class SyncEngine {
         this.access = new ScopedAccess(access, config.peerKey(), config.isServer());
         this.ablation = ablation;
         this.degradations = new Degradations(config.peerKey());
-        this.scratch = new Scratch(env.scratch(), env.offload(), config);
+        this.scratch =
+                new Scratch(env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
         this.tombstones = new TombstoneLife(config.isServer(), config.tombstoneTtlHours());
         this.diallings = new Diallings(env, this::connected, host::changed);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);

@@ -33,7 +33,7 @@ public enum QueryThreshold implements Threshold {
     PAGE_CACHE_BYTES(Range.tunable(128 << 20, 2_000, 200_000)),
 
     /** Documents that an index cannot put in order are sorted in one scan while their keys take no more than this. */
-    INDEX_SORT_BYTES(Range.tunable(128 << 20, 1, 2_000)),
+    INDEX_SORT_BYTES(Range.tunable(128 << 20, 1, 600)),
 
     /** Such a sort keeps this much of each key; it reads documents again to order keys that agree so far. */
     INDEX_SORT_KEY_BYTES(Range.tunable(128, 1, 8)),
@@ -156,7 +156,13 @@ public enum QueryThreshold implements Threshold {
     DOCUMENT_ID_BYTES(Range.limit(4_096)),
 
     /** ADVISE judges indexes by this many documents, or fewer if they would take more than a quarter of the statement's memory. */
-    ADVISE_SAMPLE_DOCUMENTS(Range.limit(1_000));
+    ADVISE_SAMPLE_DOCUMENTS(Range.limit(1_000)),
+
+    /** A larger array or object in an expression must fit into the statement's memory. */
+    UNCOUNTED_LITERAL_BYTES(Range.tunable(1 << 20, 0, 200)),
+
+    /** A statement whose arguments are larger in CBOR is refused. */
+    ARGUMENT_BYTES(Range.limit(16 << 20));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -1,8 +1,8 @@
 package io.ibid.core.value;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentId implements Comparable<DocumentId> {
 
     /** The most bytes of canonical CBOR an id may take. */
-    public static final int BYTES_MAX = (int) QueryThreshold.DOCUMENT_ID_BYTES.range().production();
+    public static final int BYTES_MAX =
+            (int) QueryThreshold.DOCUMENT_ID_BYTES.range().production();
 
     /** A text of so many characters is shorter than that, whatever they are. */
     private static final int SHORT_TEXT = BYTES_MAX / 4;
@@ -88,7 +89,8 @@ public final class DocumentId implements Comparable<DocumentId> {
     private static @Nullable String problem(int length) {
         return !QueryThreshold.DOCUMENT_ID_BYTES.isExceededBy(length)
                 ? null
-                : "The document ID takes " + length + " bytes and exceeds the limit of " + QueryThreshold.DOCUMENT_ID_BYTES.value() + " bytes";
+                : "The document ID takes " + length + " bytes and exceeds the limit of "
+                        + QueryThreshold.DOCUMENT_ID_BYTES.value() + " bytes";
     }
 
     private static @Nullable String problem(Value value) {

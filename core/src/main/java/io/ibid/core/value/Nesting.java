@@ -9,7 +9,8 @@ import io.ibid.core.threshold.QueryThreshold;
 public final class Nesting {
 
     /** The greatest depth: a scalar has depth 0, an array or struct one more than its deepest element. A document counts as 1. */
-    public static final int MAX = (int) QueryThreshold.VALUE_NESTING_LEVELS.range().production();
+    public static final int MAX =
+            (int) QueryThreshold.VALUE_NESTING_LEVELS.range().production();
 
     private Nesting() {}
 
@@ -44,7 +45,8 @@ public final class Nesting {
     /** The depth one level further in; refuses to go below {@link #MAX}. */
     static int enter(int depth) {
         if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
-            throw new MalformedException("Nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels");
+            throw new MalformedException(
+                    "Nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels");
         }
         return depth + 1;
     }

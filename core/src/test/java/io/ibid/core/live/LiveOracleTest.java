@@ -161,7 +161,9 @@ public class LiveOracleTest {
                 }
             }
             if (random.nextInt(8) == 0) { // a few documents are far larger than the others
-                document.append(",\"padding\":\"").append("x".repeat(1 << random.nextInt(15))).append('"');
+                document.append(",\"padding\":\"")
+                        .append("x".repeat(1 << random.nextInt(15)))
+                        .append('"');
             }
             texts[i] = document.append('}').toString();
         }

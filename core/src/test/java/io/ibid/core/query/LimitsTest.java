@@ -13,6 +13,7 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.time.Duration;
 import java.util.List;
@@ -59,11 +60,11 @@ class LimitsTest {
     void the_arguments_of_a_statement_take_sixteen_mebibytes_at_most() {
         Statement statement = Statement.prepare("SELECT :a AS a", StatementOptions.FLEXIBLE);
         int overhead = "a".length() + 7; // heads of the map and of both texts
-        Value.Struct fits = text("x".repeat(ArgumentSize.BYTES_MAX - overhead));
+        Value.Struct fits = text("x".repeat(QueryThreshold.ARGUMENT_BYTES.intValue() - overhead));
         try (Result result = statement.execute((Source) dql.store, fits, Limits.of(0, 0))) {
             assertThat(result.rest()).hasSize(1);
         }
-        Value.Struct tooLarge = text("x".repeat(ArgumentSize.BYTES_MAX - overhead + 1));
+        Value.Struct tooLarge = text("x".repeat(QueryThreshold.ARGUMENT_BYTES.intValue() - overhead + 1));
         assertThatThrownBy(() -> statement.execute((Source) dql.store, tooLarge, Limits.of(0, 0)))
                 .isInstanceOfSatisfying(
                         IbidException.class,

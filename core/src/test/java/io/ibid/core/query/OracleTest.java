@@ -2,7 +2,6 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,22 +55,22 @@ public class OracleTest {
 
     /** The rows, once they agree with the oracle's; null if both refuse the statement. */
     private static @Nullable List<Value.Struct> check(OracleCase each) {
-            Answers expected = each.expected();
-            List<Value.Struct> actual;
-            try {
-                actual = each.actual();
-            } catch (IbidException refused) {
-                assertThat(expected)
-                        .as("%s is refused: %s", each, refused.getMessage())
-                        .isNull();
-                return null;
-            } catch (AssertionError | RuntimeException broken) {
-                throw new AssertionError(each.toString(), broken);
-            }
-            if (expected != null && !expected.allow(actual)) {
-                assertThat(actual).as("%s by %s", each, each.plan()).isEqualTo(expected.first());
-            }
-return actual;
+        Answers expected = each.expected();
+        List<Value.Struct> actual;
+        try {
+            actual = each.actual();
+        } catch (IbidException refused) {
+            assertThat(expected)
+                    .as("%s is refused: %s", each, refused.getMessage())
+                    .isNull();
+            return null;
+        } catch (AssertionError | RuntimeException broken) {
+            throw new AssertionError(each.toString(), broken);
+        }
+        if (expected != null && !expected.allow(actual)) {
+            assertThat(actual).as("%s by %s", each, each.plan()).isEqualTo(expected.first());
+        }
+        return actual;
     }
 
     @Test

@@ -13,13 +13,14 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Documents that an index does not have in order are sorted beside it: all of them, at a bounded cost. */
-class IndexSortTest {
+public class IndexSortTest {
     private static final String ALIKE = "x".repeat(1_100);
     private static final String BY_INDEX = "SELECT _id FROM cars USE INDEX 'i' WHERE s > 'x' ORDER BY s";
 
@@ -68,6 +69,29 @@ class IndexSortTest {
         limits.stepsMax = 50;
 
         assertThatThrownBy(() -> ids(BY_INDEX + " LIMIT 1", limits)).hasMessage("cancelled");
+    }
+
+    /** Keys that share beginnings of any length, and objects that a definition hides, come as they do without the index. */
+    public static void compareWithScan(long seed) {
+        Random random = new Random(seed);
+        IndexSortTest test = new IndexSortTest();
+        test.fill(30, i -> {
+            StringBuilder value = new StringBuilder(ALIKE);
+            for (int parts = random.nextInt(4); parts > 0; parts--) {
+                value.append((random.nextBoolean() ? "a" : "b").repeat(random.nextBoolean() ? 1 : 200));
+            }
+            String s = random.nextInt(4) == 0 ? "{\"x\":" + i + "}" : "\"" + value + "\"";
+            return "\"s\":" + s + ",\"blob\":\"" + "b".repeat(1 << random.nextInt(14)) + "\"";
+        });
+        for (String from : List.of("cars", "COLLECTION cars (s REGISTER)")) {
+            for (String rest : List.of("ORDER BY s", "ORDER BY s DESC", "WHERE s IS MISSING ORDER BY _id")) {
+                String statement = "SELECT _id FROM " + from + " USE INDEX '%s' " + rest;
+                assertThat(test.ids(statement.formatted("i"), new Steps(1 << 30)))
+                        .as(statement)
+                        .isEqualTo(test.ids(statement.formatted(""), new Steps(1 << 30)));
+            }
+        }
+        test.close();
     }
 
     private void fill(int count, IntFunction<String> fields) {

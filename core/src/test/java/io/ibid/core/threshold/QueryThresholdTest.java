@@ -3,16 +3,6 @@ package io.ibid.core.threshold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.data.StructRow;
-import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.query.legacy.LegacyCondition;
-import io.ibid.core.value.Value;
-import io.ibid.core.value.Json;
-import io.ibid.core.query.expression.Warnings;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveOracleTest;
 import io.ibid.core.query.Dql;
@@ -20,12 +10,23 @@ import io.ibid.core.query.JoinOracleTest;
 import io.ibid.core.query.MutationOracleTest;
 import io.ibid.core.query.OracleTest;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.StructRow;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Warnings;
+import io.ibid.core.query.legacy.LegacyCondition;
+import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.storage.cache.CacheHistory;
 import io.ibid.core.store.IndexModelTest;
+import io.ibid.core.store.IndexSortTest;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Reads give the same results on both sides of every tunable threshold, and every limit is enforced where it is declared. */
 class QueryThresholdTest {
@@ -64,6 +65,7 @@ class QueryThresholdTest {
     private static void runOracles(int seed) {
         CacheHistory.run(seed, 300);
         IndexModelTest.run(seed);
+        IndexSortTest.compareWithScan(seed);
         for (int world = 0; world < 4; world++) {
             LiveOracleTest.check(4L * seed + world);
         }
@@ -77,17 +79,35 @@ class QueryThresholdTest {
         assertLimit(QueryThreshold.NAME_BYTES, 8, "SELECT abcdefgh FROM c", "SELECT abcdefghi FROM c");
         assertLimit(QueryThreshold.NAME_BYTES, 8, "SELECT `ääää` FROM c", "SELECT `ääääa` FROM c");
         assertLimit(QueryThreshold.STATEMENT_NESTING_LEVELS, 6, "SELECT [[1]]", "SELECT [[[[[[[1]]]]]]]");
-        assertLimit(QueryThreshold.DOCUMENT_ID_BYTES, 4, "INSERT INTO d DOCUMENTS ({'_id': [1, 2, 3]})", "INSERT INTO d DOCUMENTS ({'_id': [1, 2, 3, 4]})");
-        assertLimit(QueryThreshold.VALUE_NESTING_LEVELS, 3, "INSERT INTO d DOCUMENTS ({'_id': 1, 'a': [[1]]})", "INSERT INTO d DOCUMENTS ({'_id': 2, 'a': [[[1]]]})");
+        assertLimit(
+                QueryThreshold.DOCUMENT_ID_BYTES,
+                4,
+                "INSERT INTO d DOCUMENTS ({'_id': [1, 2, 3]})",
+                "INSERT INTO d DOCUMENTS ({'_id': [1, 2, 3, 4]})");
+        assertLimit(
+                QueryThreshold.VALUE_NESTING_LEVELS,
+                3,
+                "INSERT INTO d DOCUMENTS ({'_id': 1, 'a': [[1]]})",
+                "INSERT INTO d DOCUMENTS ({'_id': 2, 'a': [[[1]]]})");
+        try (Tuning.Scope scope = with(QueryThreshold.ARGUMENT_BYTES, 10)) {
+            assertThat(dql.value(":a", "{\"a\":\"123456\"}")).isEqualTo("\"123456\"");
+            assertThatThrownBy(() -> dql.value(":a", "{\"a\":\"1234567\"}")).hasMessageContaining("limit is 10");
+        }
         try (Tuning.Scope scope = with(QueryThreshold.LEGACY_QUERY_LEVELS, 3)) {
-            assertThat(LegacyCondition.toDql("(a == 1)", Value.Struct.EMPTY, "c")).isNotEmpty();
-            assertThatThrownBy(() -> LegacyCondition.toDql("((((a == 1))))", Value.Struct.EMPTY, "c")).hasMessageContaining("deeper than 3");
+            assertThat(LegacyCondition.toDql("(a == 1)", Value.Struct.EMPTY, "c"))
+                    .isNotEmpty();
+            assertThatThrownBy(() -> LegacyCondition.toDql("((((a == 1))))", Value.Struct.EMPTY, "c"))
+                    .hasMessageContaining("deeper than 3");
         }
     }
 
     private void checkEvaluationLimits() {
         assertLimit(QueryThreshold.FUNCTION_RESULT_BYTES, 6, "SELECT repeat('ä', 3)", "SELECT repeat('ä', 4)");
-        assertLimit(QueryThreshold.DATE_RANGE_ELEMENTS, 5, "SELECT date_range(0, 5, 'ms', 1)", "SELECT date_range(0, 6, 'ms', 1)");
+        assertLimit(
+                QueryThreshold.DATE_RANGE_ELEMENTS,
+                5,
+                "SELECT date_range(0, 5, 'ms', 1)",
+                "SELECT date_range(0, 6, 'ms', 1)");
         try (Tuning.Scope scope = with(QueryThreshold.LIKE_PATTERN_CHARS, 3)) {
             assertThat(dql.value("'abcd' LIKE 'a_%'")).isEqualTo("true");
             assertThatThrownBy(() -> dql.value("'abcd' LIKE 'a_c%'")).hasMessageContaining("too long");
@@ -98,24 +118,29 @@ class QueryThresholdTest {
         }
         try (Tuning.Scope scope = with(QueryThreshold.FILTER_STEPS, 10)) {
             assertThat(subscriptionMatches("ANY x IN a SATISFIES x = 1 END", 5)).isTrue();
-            assertThat(subscriptionMatches("ANY x IN a SATISFIES x = 1 END", 20)).isFalse();
+            assertThat(subscriptionMatches("ANY x IN a SATISFIES x = 1 END", 20))
+                    .isFalse();
         }
         try (Tuning.Scope scope = with(QueryThreshold.FILTER_MEMORY_BYTES, 100_000)) {
-            assertThat(subscriptionMatches("array_length(ARRAY x FOR x IN a END) > 0", 5)).isTrue();
-            assertThat(subscriptionMatches("array_length(ARRAY x FOR x IN a END) > 0", 20_000)).isFalse();
+            assertThat(subscriptionMatches("array_length(ARRAY x FOR x IN a END) > 0", 5))
+                    .isTrue();
+            assertThat(subscriptionMatches("array_length(ARRAY x FOR x IN a END) > 0", 20_000))
+                    .isFalse();
         }
     }
 
     /** Tests a document whose array {@code a} has so many zeros and then a one. */
     private static boolean subscriptionMatches(String condition, int zeros) {
         Value.Struct document = (Value.Struct) Json.parse("{\"_id\":1,\"a\":[" + "0,".repeat(zeros) + "1]}");
-        return SubscriptionQuery.prepare("SELECT * FROM c WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY)
+        return SubscriptionQuery.prepare(
+                        "SELECT * FROM c WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY)
                 .matches(StructRow.of(document, Typing.FLEXIBLE));
     }
 
     private void checkBoundedAnswers() {
         dql.run("CREATE INDEX by_n ON c (n)");
-        String join = "SELECT y._id FROM c x JOIN c y ON (y.a = x.n OR y._id = x._id) AND (y.n = x.n OR y.n = 2) WHERE x._id = 2";
+        String join =
+                "SELECT y._id FROM c x JOIN c y ON (y.a IS MISSING OR y.b = 1) AND (y.n = x.n OR y._id = 2) WHERE x._id = 2";
         try (Tuning.Scope scope = with(QueryThreshold.PLANNED_UNIONS, 2)) {
             assertThat(dql.run(join)).isEqualTo("{\"_id\":2}");
         }

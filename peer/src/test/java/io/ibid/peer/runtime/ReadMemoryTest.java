@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** What an open database keeps of statements and requests, and what observers do when memory is taken. */
 class ReadMemoryTest {
-    private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "t").under(Map.of()));
+    private final OpenDatabase database =
+            OpenDatabase.open(DatabaseOptions.peer(null, "t").under(Map.of()));
 
     @AfterEach
     void close() {
@@ -38,12 +39,20 @@ class ReadMemoryTest {
             run("SELECT * FROM wordy WHERE s = '" + "x".repeat(60) + "'");
         }
 
-        String kept = "SELECT substr(text, 14, 5) AS c, plan IS NOT MISSING AS p FROM system:%s WHERE text LIKE 'SELECT * %%' ORDER BY c";
+        String kept =
+                "SELECT substr(text, 14, 5) AS c, plan IS NOT MISSING AS p FROM system:%s WHERE text LIKE 'SELECT * %%' ORDER BY c";
         assertThat(run(kept.formatted("shared_statements")))
                 .containsExactly("{\"c\":\"large\",\"p\":false}", "{\"c\":\"small\",\"p\":true}");
         assertThat(run(kept.formatted("request_history")))
-                .containsExactly("{\"c\":\"large\",\"p\":false}", "{\"c\":\"small\",\"p\":true}", "{\"c\":\"wordy\",\"p\":false}");
-        assertThat(tuning.coverage().gaps(QueryThreshold.CACHED_STATEMENT_CHARS, QueryThreshold.REQUEST_TEXT_CHARS, QueryThreshold.KEPT_PLAN_ARGUMENT_BYTES))
+                .containsExactly(
+                        "{\"c\":\"large\",\"p\":false}",
+                        "{\"c\":\"small\",\"p\":true}",
+                        "{\"c\":\"wordy\",\"p\":false}");
+        assertThat(tuning.coverage()
+                        .gaps(
+                                QueryThreshold.CACHED_STATEMENT_CHARS,
+                                QueryThreshold.REQUEST_TEXT_CHARS,
+                                QueryThreshold.KEPT_PLAN_ARGUMENT_BYTES))
                 .isEmpty();
     }
 
@@ -56,9 +65,14 @@ class ReadMemoryTest {
         Tuning tuning = Tuning.production().with(QueryThreshold.OBSERVER_MEMORY_WAIT_MS, 1_000);
         try (Tuning.Scope scope = tuning.install();
                 LogLines log = new LogLines(Observer.class.getName())) {
-            try (Execution holder = database.execute("SELECT DISTINCT s, s AS t, s AS u FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
+            try (Execution holder = database.execute(
+                    "SELECT DISTINCT s, s AS t, s AS u FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                 assertThat(holder.next()).isNotNull();
-                database.observe(distinct, Value.Struct.EMPTY, ExecuteOptions.STANDARD, result -> results.add(result.rest().size()));
+                database.observe(
+                        distinct,
+                        Value.Struct.EMPTY,
+                        ExecuteOptions.STANDARD,
+                        result -> results.add(result.rest().size()));
                 log.await("An observer's query failed", 1);
             }
             run("INSERT INTO c DOCUMENTS ({'_id': 2, 's': 'y'})");
@@ -66,7 +80,8 @@ class ReadMemoryTest {
             assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(log.lines()).singleElement().asString().contains(distinct);
         }
-        assertThat(tuning.coverage().gaps(QueryThreshold.OBSERVER_MEMORY_WAIT_MS)).isEmpty();
+        assertThat(tuning.coverage().gaps(QueryThreshold.OBSERVER_MEMORY_WAIT_MS))
+                .isEmpty();
     }
 
     private List<String> run(String statement) {
@@ -74,7 +89,8 @@ class ReadMemoryTest {
     }
 
     private List<String> run(String statement, String argument) {
-        Value.Struct arguments = Value.Struct.builder().put("s", Value.of(argument)).build();
+        Value.Struct arguments =
+                Value.Struct.builder().put("s", Value.of(argument)).build();
         try (Execution execution = database.execute(statement, arguments, ExecuteOptions.STANDARD)) {
             return execution.rest().stream().map(row -> Json.write(row.value())).toList();
         }

@@ -1,6 +1,5 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -13,6 +12,7 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ public final class AccessChooser {
     private static final double ENTRY = 0.4;
     private static final double SPAN = 3;
     private static final double SORTED_ROW = 1.5;
-
 
     private final Access access;
     private final Demand demand;

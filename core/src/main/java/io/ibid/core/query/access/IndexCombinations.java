@@ -1,12 +1,12 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.Directives;
 import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** The ways to find rows by several scans at once: one for each branch of an OR, or several whose ids are intersected. */
 final class IndexCombinations {
     private static final double DEDUPLICATED_ROW = 0.3;
-
 
     private final AccessChooser chooser;
     private final Access access;

@@ -1,9 +1,9 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Path;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,6 @@ enum IndexOrder {
     REVERSE,
     /** When it is read from its end, but entries with the same keys by ascending id. */
     STABLE_REVERSE;
-
 
     /**
      * How far the entries of an index come in a wanted order.
@@ -46,7 +45,9 @@ enum IndexOrder {
      */
     static Plan.@Nullable EntryOrder of(IndexShape index, IndexSpans spans, List<Demand.OrderKey> wanted) {
         int fixed = spans.fixedKeys();
-        int last = QueryThreshold.MERGED_INDEX_SPANS.isExceededBy(spans.spans().size()) ? fixed : Math.max(fixed, spans.steadyKeys());
+        int last = QueryThreshold.MERGED_INDEX_SPANS.isExceededBy(spans.spans().size())
+                ? fixed
+                : Math.max(fixed, spans.steadyKeys());
         for (int from = fixed; from <= last; from++) {
             Beginning beginning = beginning(index.keys(), fixed, from, wanted);
             if (beginning.keys() == wanted.size()) {

@@ -1,12 +1,12 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.List;
 
 /**

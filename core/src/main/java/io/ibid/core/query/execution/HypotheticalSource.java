@@ -1,6 +1,5 @@
 package io.ibid.core.query.execution;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.access.IndexSpans;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
@@ -12,6 +11,7 @@ import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -69,7 +69,9 @@ final class HypotheticalSource implements Source {
         List<Row> sample = new ArrayList<>();
         long bytesLeft = scope.limits.availableBytes() / 4;
         try (Rows rows = source.scan(collection, Typing.FLEXIBLE)) {
-            for (Row row = rows.next(); row != null && !QueryThreshold.ADVISE_SAMPLE_DOCUMENTS.isReachedBy(sample.size()); row = rows.next()) {
+            for (Row row = rows.next();
+                    row != null && !QueryThreshold.ADVISE_SAMPLE_DOCUMENTS.isReachedBy(sample.size());
+                    row = rows.next()) {
                 scope.limits.check();
                 scope.memory().grow(row.memoryBytes(), "ADVISE", "give statements more memory");
                 sample.add(row);

@@ -1,9 +1,8 @@
 package io.ibid.core.query.execution;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Nesting;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,9 @@ final class Storable {
     private static int enter(int depth) {
         if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {
             throw new IbidException(
-                    ErrorCode.QUERY_INVALID, "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels");
+                    ErrorCode.QUERY_INVALID,
+                    "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value()
+                            + " levels");
         }
         return depth + 1;
     }

@@ -1,7 +1,7 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.function.Truth;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Invocation;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * read it, except that loops set their variables. Confined to one execution.
  */
 public final class Scope implements Invocation {
-    /** Smaller ones are not worth asking for. */
-    private static final int LITERAL_BYTES_FREE = 1 << 20;
 
     private static final Value[] NONE = new Value[0];
 
@@ -99,7 +98,7 @@ public final class Scope implements Invocation {
      */
     Value fitting(Value literal) {
         long bytes = Sizes.of(literal);
-        if (bytes > LITERAL_BYTES_FREE) {
+        if (QueryThreshold.UNCOUNTED_LITERAL_BYTES.isExceededBy(bytes)) {
             String what = buildingDepth > 0 ? "a comprehension" : "an array or object in an expression";
             memory().grow(bytes, what, "make it smaller");
             memory().shrink(bytes);

@@ -1,7 +1,7 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

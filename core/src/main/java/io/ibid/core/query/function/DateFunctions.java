@@ -1,8 +1,8 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -144,7 +144,8 @@ final class DateFunctions {
             }
             if (QueryThreshold.DATE_RANGE_ELEMENTS.isReachedBy(dates.size())) {
                 throw new IbidException(
-                        ErrorCode.QUERY_EVALUATION, "date_range gives more than " + QueryThreshold.DATE_RANGE_ELEMENTS.intValue() + " dates");
+                        ErrorCode.QUERY_EVALUATION,
+                        "date_range gives more than " + QueryThreshold.DATE_RANGE_ELEMENTS.intValue() + " dates");
             }
             Value date = result("date_range", time, start.text(), arguments, 4, in);
             if (Truth.isMissing(date)) {

@@ -87,7 +87,8 @@ final class PaddingFunctions {
         if (text.isEmpty() || times <= 0) {
             return Value.of("");
         }
-        if (QueryThreshold.FUNCTION_RESULT_BYTES.observe(times > QueryThreshold.FUNCTION_RESULT_BYTES.value() / TextFunctions.utf8Length(text))) {
+        if (QueryThreshold.FUNCTION_RESULT_BYTES.observe(
+                times > QueryThreshold.FUNCTION_RESULT_BYTES.value() / TextFunctions.utf8Length(text))) {
             throw TextFunctions.tooLong("repeat");
         }
         return Value.of(text.repeat((int) times));

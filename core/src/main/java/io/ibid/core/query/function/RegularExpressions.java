@@ -1,9 +1,9 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.threshold.QueryThreshold;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**

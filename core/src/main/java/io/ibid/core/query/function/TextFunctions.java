@@ -1,19 +1,17 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.syntax.TextLength;
-import io.ibid.core.threshold.QueryThreshold;
 import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.syntax.TextLength;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** The functions over text. Positions and lengths count code points from 0. */
 final class TextFunctions {
-
 
     /** The operator {@code ||}. */
     static final Function CONCATENATION = Function.strict("||", 2, 2, (a, in) -> concat("||", a, in));
@@ -187,6 +185,8 @@ final class TextFunctions {
 
     static IbidException tooLong(String name) {
         return new IbidException(
-                ErrorCode.QUERY_EVALUATION, "the result of " + name + " is longer than " + QueryThreshold.FUNCTION_RESULT_BYTES.intValue() + " bytes");
+                ErrorCode.QUERY_EVALUATION,
+                "the result of " + name + " is longer than " + QueryThreshold.FUNCTION_RESULT_BYTES.intValue()
+                        + " bytes");
     }
 }

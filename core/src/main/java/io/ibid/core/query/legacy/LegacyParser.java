@@ -1,11 +1,11 @@
 package io.ibid.core.query.legacy;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.legacy.LegacyToken.Kind;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -313,7 +313,9 @@ final class LegacyParser {
     private void enter(LegacyToken token) {
         depth++;
         if (QueryThreshold.LEGACY_QUERY_LEVELS.isExceededBy(depth)) {
-            throw error("the condition is nested deeper than " + QueryThreshold.LEGACY_QUERY_LEVELS.intValue() + " levels", token);
+            throw error(
+                    "the condition is nested deeper than " + QueryThreshold.LEGACY_QUERY_LEVELS.intValue() + " levels",
+                    token);
         }
     }
 

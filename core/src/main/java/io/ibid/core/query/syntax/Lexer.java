@@ -1,8 +1,8 @@
 package io.ibid.core.query.syntax;
 
-import io.ibid.core.threshold.QueryThreshold;
-
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
+
+import io.ibid.core.threshold.QueryThreshold;
 
 /**
  * Cuts a statement into tokens. It keeps only where they are: the parser asks for the text of a name or literal when it needs it.

@@ -5,7 +5,6 @@ import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 
 /** What the tokens of names, strings and numbers say. */
 final class Literals {

@@ -1,9 +1,8 @@
 package io.ibid.core.query.syntax;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 public final class Parser {
 
     /** How high a tree may be and how deep brackets may be nested. */
-    public static final int NESTING_MAX = (int) QueryThreshold.STATEMENT_NESTING_LEVELS.range().production();
+    public static final int NESTING_MAX =
+            (int) QueryThreshold.STATEMENT_NESTING_LEVELS.range().production();
 
     /**
      * How deep a text may nest that is read wherever it comes up. A level takes up to 5 KB of stack, depending on what the compilers have made
      * of this package; for more there should be room, see {@link #nestsDeeply}.
      */
     public static final int SHALLOW = 64;
-
 
     private final TokenReader in;
     private final ExpressionParser expressions;

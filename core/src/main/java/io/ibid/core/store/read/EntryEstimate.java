@@ -1,6 +1,5 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.Span;
@@ -8,13 +7,13 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.QueryThreshold;
 
 /**
  * Guesses how many entries a span has: counts them while they are few, and beyond that takes the span's share of the index's weight in the
  * storage. Stateless.
  */
 final class EntryEstimate {
-
 
     private EntryEstimate() {}
 

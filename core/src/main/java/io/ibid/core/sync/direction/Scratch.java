@@ -1,6 +1,7 @@
 package io.ibid.core.sync.direction;
 
 import io.ibid.core.env.Offload;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Storage;
 import java.util.ArrayDeque;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class Scratch {
     private final Storage storage;
     private final Offload offload;
-    private final StagingRoom room;
+    private final long linkBytesMax;
+    private final MemoryAccount memory;
     private final StagingQuota quota;
     private final Queue<Writing> queue = new ArrayDeque<>();
     private boolean busy;
@@ -23,8 +25,9 @@ public final class Scratch {
 
     private record Writing(Batch batch, Consumer<@Nullable Throwable> done) {}
 
-    public Scratch(Storage storage, Offload offload, SyncConfig config) {
-        this.room = StagingRoom.ofDatabase(config.stagedBytesInMemoryMax());
+    public Scratch(Storage storage, Offload offload, SyncConfig config, MemoryAccount memory) {
+        this.linkBytesMax = config.stagedBytesInMemoryMax();
+        this.memory = memory;
         this.quota = new StagingQuota(config.stagingBytesMax());
         this.storage = storage;
         this.offload = offload;
@@ -34,9 +37,9 @@ public final class Scratch {
         return storage;
     }
 
-    /** What all links may stage in memory. */
-    public StagingRoom room() {
-        return room;
+    /** What one more link may stage in memory. */
+    public StagingRoom newRoom() {
+        return new StagingRoom(linkBytesMax, memory);
     }
 
     /** What all links may stage at all. */

@@ -1,32 +1,21 @@
 package io.ibid.core.sync.direction;
 
-import org.jspecify.annotations.Nullable;
+import io.ibid.core.memory.MemoryAccount;
 
-/** How much of what is staged may stay in memory: for one link, and around it for all links of the database. Loop only. */
+/** How much of what one link stages may stay in memory: up to a limit of its own, while the budget of the process has room. Loop only. */
 public final class StagingRoom {
-    private static final int LINKS = 8;
-
     private final long bytesMax;
-    private final @Nullable StagingRoom around;
+    private final MemoryAccount memory;
     private long bytes;
 
-    private StagingRoom(long bytesMax, @Nullable StagingRoom around) {
+    StagingRoom(long bytesMax, MemoryAccount memory) {
         this.bytesMax = bytesMax;
-        this.around = around;
-    }
-
-    /** For a database where each link may take so much: eight links can do so at a time. */
-    static StagingRoom ofDatabase(long bytesMaxOfLink) {
-        return new StagingRoom(LINKS * bytesMaxOfLink, null);
-    }
-
-    public StagingRoom ofLink() {
-        return new StagingRoom(bytesMax / LINKS, this);
+        this.memory = memory;
     }
 
     /** Takes the room if it is there. */
     public boolean take(long more) {
-        if (bytes + more > bytesMax || (around != null && !around.take(more))) {
+        if (bytes + more > bytesMax || !memory.tryReserve(more)) {
             return false;
         }
         bytes += more;
@@ -35,8 +24,6 @@ public final class StagingRoom {
 
     public void giveBack(long some) {
         bytes -= some;
-        if (around != null) {
-            around.giveBack(some);
-        }
+        memory.release(some);
     }
 }

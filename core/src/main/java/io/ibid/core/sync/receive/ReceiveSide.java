@@ -62,7 +62,7 @@ public final class ReceiveSide {
         this.queries = new OwnQueries(host.config().isServer());
         this.tokens = new TokenKeeping(host, partner);
         this.setAside = new IncomingSetAside(host, session, partner);
-        this.room = host.scratch().room().ofLink();
+        this.room = host.scratch().newRoom();
         this.lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::lane);
         this.application = new UnitApplication(
                 host, session, partner, lanes, queries, forgetting, tokens, setAside, this::applied);

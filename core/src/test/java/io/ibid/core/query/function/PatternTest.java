@@ -70,7 +70,8 @@ class PatternTest {
         assertThat(RegularExpressionSize.of("[[:alpha:]{9}]")).isEqualTo(1);
         assertThat(RegularExpressionSize.of("\\x{9999}\\p{Greek}\\Q{99}\\E")).isEqualTo(6);
         assertThat(RegularExpressionSize.of("a{x}")).isEqualTo(4);
-        assertThat(RegularExpressionSize.of("((a{1000}){1000}){1000}")).isGreaterThan(QueryThreshold.REGEX_INSTRUCTIONS.intValue());
+        assertThat(RegularExpressionSize.of("((a{1000}){1000}){1000}"))
+                .isGreaterThan(QueryThreshold.REGEX_INSTRUCTIONS.intValue());
         assertThat(RegularExpressionSize.of("(a{99}")).isEqualTo(99);
     }
 

@@ -3,9 +3,9 @@ package io.ibid.core.query.syntax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.QueryThreshold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -145,7 +145,8 @@ class ParserTest {
     void texts_and_names_have_limits() {
         assertThatThrownBy(() -> Parser.parse("SELECT '" + "x".repeat(QueryThreshold.STATEMENT_BYTES.intValue()) + "'"))
                 .hasMessageStartingWith("the statement is longer than 1048576 bytes (line 1, column 1)");
-        assertThatThrownBy(() -> Parser.parse("SELECT '" + "€".repeat(QueryThreshold.STATEMENT_BYTES.intValue() / 3) + "'"))
+        assertThatThrownBy(() ->
+                        Parser.parse("SELECT '" + "€".repeat(QueryThreshold.STATEMENT_BYTES.intValue() / 3) + "'"))
                 .hasMessageStartingWith("the statement is longer than 1048576 bytes");
         Parser.parse("SELECT '" + "x".repeat(QueryThreshold.STATEMENT_BYTES.intValue() - 9) + "'");
         Parser.parse("SELECT " + "x".repeat(1024));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.record.StoreId;
 import java.util.ArrayList;
@@ -24,7 +26,8 @@ class BrokenDownloadsTest {
                 work.run();
                 done.accept(null);
             },
-            SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false));
+            SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false),
+            MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.SYNC_STAGING));
     private final BrokenDownloads broken = new BrokenDownloads(scratch, timers);
     private final List<String> discarded = new ArrayList<>();
 

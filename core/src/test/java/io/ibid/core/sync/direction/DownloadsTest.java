@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.record.StoreId;
 import java.lang.reflect.Proxy;
@@ -27,7 +29,8 @@ class DownloadsTest {
             new Scratch(
                     new MemoryStorage(),
                     (work, done) -> {},
-                    SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false)),
+                    SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false),
+                    MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.SYNC_STAGING)),
             recording(Clock.class, "clock"),
             (delayMs, task) -> {
                 timers.add(task);
