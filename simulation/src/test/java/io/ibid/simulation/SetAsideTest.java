@@ -166,7 +166,10 @@ class SetAsideTest extends DegradationScene {
                 .put("_id", Value.of("wide"))
                 .put("k".repeat(keyLength), flags.build())
                 .build();
-        lab.write(device, t -> t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false));
+        lab.write(device, t -> {
+            t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false);
+            assertThat(t.warnings().toString()).contains("will not sync", "16777216 bytes");
+        });
         insert(device, "after");
         lab.run(2_000);
         assertThat(Lab.knows(server, "cars", "after")).isTrue();

@@ -88,6 +88,20 @@ class WrongClockTest extends DegradationScene {
         assertThat(Lab.field(device, "cars", "a", "y")).isEqualTo("4");
     }
 
+    @Test
+    void a_rewrite_after_an_eviction_beats_the_own_write_from_before_a_correction() {
+        connect();
+        lab.unsubscribe(device, CARS);
+        device.jumpClock(HOUR_MS / 2);
+        insert(device, "a");
+        lab.run(1_000);
+        lab.write(device, t -> Lab.evict(t, "cars", "a"));
+        device.jumpClock(-HOUR_MS / 2);
+        lab.write(device, t -> Lab.insert(t, "cars", "a", "x", 2));
+        lab.run(1_000);
+        assertThat(Lab.field(server, "cars", "a", "x")).isEqualTo("2");
+    }
+
     private static void increment(Transaction transaction, long by) {
         transaction.update(
                 "cars",

@@ -3,8 +3,14 @@ package io.ibid.core.store.decision;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.RecordFlags;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.View;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,8 +18,15 @@ import java.util.Locale;
 final class DocumentSize {
     private DocumentSize() {}
 
-    /** Adds a warning above the soft limit, and throws {@code query/execution} above the hard one. */
-    static void check(DocumentId document, long bytes, WriteSettings settings, String verb, List<Warning> warnings) {
+    /** Throws {@code query/execution} above the hard limit. Warns above the soft limit, and of a document that is too large to sync. */
+    static void check(
+            DocumentId document, Encoded encoded, WriteSettings settings, String verb, List<Warning> warnings) {
+        checkStored(document, encoded.valueBytes(), settings, verb, warnings);
+        checkSent(document, encoded, warnings);
+    }
+
+    private static void checkStored(
+            DocumentId document, long bytes, WriteSettings settings, String verb, List<Warning> warnings) {
         if (bytes <= settings.softBytesMax()) {
             return;
         }
@@ -29,6 +42,34 @@ final class DocumentSize {
                 document.value(),
                 "Document `_id = " + id + "` size is " + kilobytes(bytes) + " KB exceeds recommended limit of "
                         + kilobytes(settings.softBytesMax()) + " KB bytes and might have reduced performance"));
+    }
+
+    /** The wire repeats the keys of a map for each field in it. That adds less than the square of the stored size. */
+    private static void checkSent(DocumentId document, Encoded encoded, List<Warning> warnings) {
+        long stored = encoded.valueBytes();
+        if (!SyncThreshold.ENTRY_BYTES.isExceededBy(stored * stored)) {
+            return;
+        }
+        boolean hasMaps = RecordFlags.has(encoded.flags(), RecordFlags.TYPED);
+        long sent = stored + (hasMaps ? repeatedKeyBytes(new View(encoded.body()), 0) : 0);
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(sent)) {
+            warnings.add(new Warning(
+                    document.value(),
+                    "Document `_id = " + Json.write(document.value()) + "` will not sync: it takes about " + sent
+                            + " bytes on the wire, where each field repeats its path, and exceeds the limit of "
+                            + SyncThreshold.ENTRY_BYTES.value() + " bytes. Use shorter keys or fewer fields"));
+        }
+    }
+
+    private static long repeatedKeyBytes(View map, long pathBytes) {
+        long bytes = 0;
+        for (int i = 0; i < map.size(); i++) {
+            View field = map.child(i);
+            bytes += field.fieldType() == FieldType.MAP
+                    ? repeatedKeyBytes(field, pathBytes + map.name(i).getBytes(StandardCharsets.UTF_8).length + 1)
+                    : pathBytes;
+        }
+        return bytes;
     }
 
     private static String kilobytes(long bytes) {

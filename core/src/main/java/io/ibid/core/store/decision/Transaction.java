@@ -325,7 +325,7 @@ public final class Transaction implements Target {
         note(pending);
         Dot dot = pending.dot();
         if (dot == null) {
-            long time = HybridClock.timeFor(vv, tick());
+            long time = HybridClock.timeFor(vv.isEmpty() ? forgotten(pending) : vv, tick());
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
@@ -333,6 +333,13 @@ public final class Transaction implements Target {
             pending.begin(dot);
         }
         return dot;
+    }
+
+    /** Our newest evicted event, which a rewrite must beat even if the clock was set back since; nothing if no peer would accept it. */
+    private VersionVector forgotten(Pending pending) {
+        long ownHlc = pending.stub().ownHlc();
+        VersionVector forgotten = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(actor, ownHlc);
+        return forgotten.isEmpty() || head.isAcceptable(forgotten) ? forgotten : VersionVector.EMPTY;
     }
 
     private long tick() {
@@ -349,7 +356,7 @@ public final class Transaction implements Target {
 
     private void written(Pending pending, VersionVector vv, Encoded encoded, String verb) {
         wrote(pending, encoded, vv);
-        DocumentSize.check(pending.key.id(), encoded.valueBytes(), settings, verb, warnings);
+        DocumentSize.check(pending.key.id(), encoded, settings, verb, warnings);
     }
 
     private void wrote(Pending pending, Encoded encoded, VersionVector vv) {
