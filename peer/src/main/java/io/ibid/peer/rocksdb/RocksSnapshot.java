@@ -43,17 +43,17 @@ final class RocksSnapshot implements Snapshot {
         }
     }
 
+    /**
+     * Not RocksDB's {@code multiGetAsList}, which answers null for a key in a damaged block. Most keys that are asked for here are absent,
+     * and the Bloom filters tell that sooner than a lookup.
+     */
     @Override
     public List<byte @Nullable []> getAll(List<byte[]> keys) {
         gate.enter();
         try {
-            List<byte @Nullable []> values = new ArrayList<>(database.multiGetAsList(pointReads, keys));
-            for (int i = 0; i < keys.size(); i++) {
-                // The lookup of several keys also answers null for a key that it failed to read; that of one key
-                // throws.
-                if (values.get(i) == null && database.keyMayExist(pointReads, keys.get(i), null)) {
-                    values.set(i, database.get(pointReads, keys.get(i)));
-                }
+            List<byte @Nullable []> values = new ArrayList<>(keys.size());
+            for (byte[] key : keys) {
+                values.add(database.keyMayExist(pointReads, key, null) ? database.get(pointReads, key) : null);
             }
             return values;
         } catch (RocksDBException cause) {

@@ -10,6 +10,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.disk.Damage;
 import io.ibid.peer.rocksdb.RocksStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         Path store = path.resolve("ditto_store");
         if (residence.isMarked() && !Files.exists(store.resolve("CURRENT"))) {
             throw new IbidException(
-                    ErrorCode.STORE_CORRUPT,
-                    "the store " + store + " is gone, or its file CURRENT; put a backup in its place");
+                    ErrorCode.STORE_CORRUPT, "the store " + store + " is gone, or its file CURRENT" + Damage.REMEDY);
         }
         return Store.cached(new RocksStorage(store, options.profile()), memory);
     }
