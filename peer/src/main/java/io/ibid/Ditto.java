@@ -1,5 +1,8 @@
 package io.ibid;
 
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+
 import io.ibid.legacy.DittoCollection;
 import io.ibid.legacy.DittoDependencies;
 import io.ibid.legacy.DittoIdentity;
@@ -31,9 +34,6 @@ public final class Ditto implements DittoResource {
     public static final File DEFAULT_ROOT_DIRECTORY = Device.operatingSystem().equals("macOS")
             ? new File(System.getProperty("user.home", "."), "Library/Application Support/Ditto")
             : new File("").getAbsoluteFile();
-
-    private static final long CLOSE_MS_MAX = 10_000;
-    private static final long ABORT_MS_MAX = 2_000;
 
     /** The store, in calls that block. */
     public final DittoBlockingStore store;
@@ -341,7 +341,7 @@ public final class Ditto implements DittoResource {
 
     private void finish() {
         try {
-            database.close(finishCalls() ? CLOSE_MS_MAX : ABORT_MS_MAX);
+            database.close((finishCalls() ? CLOSE_DRAIN_MS : CLOSE_ABORT_MS).value());
         } finally {
             stages.close();
             finished.countDown();
@@ -352,10 +352,10 @@ public final class Ditto implements DittoResource {
     private boolean finishCalls() {
         stagedStore.closeObservers();
         legacyStore.close();
-        boolean isDone = stages.awaitIdle(CLOSE_MS_MAX);
+        boolean isDone = !CLOSE_DRAIN_MS.observe(!stages.awaitIdle(CLOSE_DRAIN_MS.value()));
         if (!isDone) {
             stagedStore.abortTransactions();
-            stages.awaitIdle(ABORT_MS_MAX);
+            CLOSE_ABORT_MS.observe(!stages.awaitIdle(CLOSE_ABORT_MS.value()));
         }
         if (auth != null) {
             auth.stopped();

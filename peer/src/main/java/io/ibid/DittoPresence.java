@@ -1,5 +1,7 @@
 package io.ibid;
 
+import static io.ibid.core.threshold.SdkThreshold.APP_PEER_METADATA_BYTES;
+
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -15,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Who is connected with whom, and what this peer tells the others about itself. Thread-safe. */
 public final class DittoPresence {
-    /** The greatest peer metadata: bytes of JSON in UTF-8. */
-    static final int METADATA_BYTES_MAX = 4_096;
 
     private static final long LOOK_MS = 500;
 
@@ -99,10 +99,11 @@ public final class DittoPresence {
     public void setPeerMetadata(DittoJsonSerializable.ObjectValue object) throws DittoException {
         Objects.requireNonNull(object, "metadata");
         int bytes = object.toJsonString().getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > METADATA_BYTES_MAX) {
+        if (APP_PEER_METADATA_BYTES.isExceededBy(bytes)) {
             throw new DittoException.PresenceException(
                     "presence/metadata-too-large",
-                    "The peer metadata of " + bytes + " bytes exceeds the limit of " + METADATA_BYTES_MAX + " bytes",
+                    "The peer metadata of " + bytes + " bytes exceeds the limit of " + APP_PEER_METADATA_BYTES.value()
+                            + " bytes",
                     null);
         }
         Closed.requireDeclared(database);

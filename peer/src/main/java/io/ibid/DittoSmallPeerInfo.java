@@ -1,5 +1,7 @@
 package io.ibid;
 
+import static io.ibid.core.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
+
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * of it was changed and every {@code small_peer_info_publish_interval_secs}. Thread-safe.
  */
 public final class DittoSmallPeerInfo {
-    private static final int METADATA_BYTES_MAX = 128 << 10;
 
     private final OpenDatabase database;
     private final Path file;
@@ -108,11 +109,11 @@ public final class DittoSmallPeerInfo {
 
     private synchronized void set(DittoJsonSerializable.ObjectValue object) throws DittoException {
         byte[] json = object.toJsonString().getBytes(StandardCharsets.UTF_8);
-        if (json.length > METADATA_BYTES_MAX) {
+        if (APP_SMALL_PEER_INFO_BYTES.isExceededBy(json.length)) {
             throw new DittoException.PresenceException(
                     "presence/metadata-too-large",
-                    "The small peer info of " + json.length + " bytes exceeds the limit of " + METADATA_BYTES_MAX
-                            + " bytes",
+                    "The small peer info of " + json.length + " bytes exceeds the limit of "
+                            + APP_SMALL_PEER_INFO_BYTES.value() + " bytes",
                     null);
         }
         Closed.requireDeclared(database);

@@ -3,7 +3,9 @@ package io.ibid.cli;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.ServerAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -50,7 +52,7 @@ final class PeerCommand implements Callable<Integer> {
             names = "--dev-token",
             paramLabel = "T",
             defaultValue = "development",
-            description = "What is shown to the servers of --connect URL to log in there. Default: development.")
+            description = "Development token for logging in to the --connect servers. Default: development.")
     private String devToken;
 
     @Option(
@@ -76,6 +78,19 @@ final class PeerCommand implements Callable<Integer> {
         }
     }
 
+    /** Refuses at the start an address that this peer would never be allowed to dial. */
+    private static void requireAllowed(String address, boolean hasSharedKey) {
+        try {
+            if (ServerAddress.isUrl(address)) {
+                ServerAddress.parse(address).requireSafe();
+            } else if (!hasSharedKey) {
+                PeerAddress.parse(address).resolveLoopback();
+            }
+        } catch (UnknownHostException notYet) {
+            // The name may resolve later. The dialer reports it and retries.
+        }
+    }
+
     @Override
     public Integer call() {
         if (http == null && options.apiKey() != null) {
@@ -94,6 +109,7 @@ final class PeerCommand implements Callable<Integer> {
             }
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
+        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null));
         try (ServingProcess process = new ServingProcess(
                 database, spec.commandLine().getOut(), spec.commandLine().getErr())) {
             subscribe.forEach(process::subscribe);
@@ -102,6 +118,12 @@ final class PeerCommand implements Callable<Integer> {
             }
             servers.forEach(server -> process.logIn(server, devToken));
             process.sync(listeners, connect);
+            if (!connect.isEmpty() && subscribe.isEmpty()) {
+                spec.commandLine()
+                        .getErr()
+                        .println("note: this peer has no --subscribe, so it will receive no documents");
+                spec.commandLine().getErr().flush();
+            }
             return process.serve();
         }
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,12 +25,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the collections of a database, the peers that it syncs with, how far they are, and its subscriptions.",
+            "Show the collections of a database, its peers and how far they are, each configured address with its last error,",
+            "its subscriptions, and the documents that do not sync.",
             "With --data it shows what is stored, with --url what a running server or peer knows."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid status --url http://127.0.0.1:4080 --api-key KEY")
 final class StatusCommand implements Callable<Integer> {
+    /** {@code --format json} has all of them. */
+    private static final int SHOWN_DEGRADATIONS = 20;
+
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
@@ -49,7 +54,8 @@ final class StatusCommand implements Callable<Integer> {
             Value.Struct.Builder status = Value.Struct.builder()
                     .put("collections", new Value.Array(collections(client)))
                     .put("peers", new Value.Array(rows(client, "SELECT * FROM system:sync_peers")))
-                    .put("subscriptions", new Value.Array(rows(client, "SELECT * FROM system:sync_subscriptions")));
+                    .put("subscriptions", new Value.Array(rows(client, "SELECT * FROM system:sync_subscriptions")))
+                    .put("degradations", new Value.Array(rowsIfKnown(client, "sync_degradations")));
             long diskBytes = database.diskBytes();
             if (diskBytes >= 0) {
                 status.put("diskBytes", Value.of(diskBytes));
@@ -78,20 +84,66 @@ final class StatusCommand implements Callable<Integer> {
             out.println(Json.write(status));
             return;
         }
-        print(out, "collection", status, StatusCommand::collectionTable);
-        print(out, "peer", status, StatusCommand::peerTable);
-        print(out, "subscription", status, StatusCommand::subscriptionTable);
+        List<Value.Struct> peers = structs(status.get("peers"));
+        print(out, "collection", structs(status.get("collections")), StatusCommand::collectionTable);
+        print(out, "peer", peers.stream().filter(StatusCommand::isPeer).toList(), StatusCommand::peerTable);
+        printConnections(out, peers);
+        print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
+        printDegradations(out, structs(status.get("degradations")));
         if (status.get("diskBytes") instanceof Value.Int bytes) {
             out.println(Count.bytes(bytes.value()) + " on disk");
         }
     }
 
-    private static void print(
-            PrintWriter out, String noun, Value.Struct status, Function<List<Value.Struct>, Table> table) {
-        List<Value.Struct> rows = new ArrayList<>();
-        if (status.get(noun + "s") instanceof Value.Array array) {
-            array.elements().forEach(row -> rows.add((Value.Struct) row));
+    private static List<Value.Struct> structs(Value rows) {
+        return ((Value.Array) rows)
+                .elements().stream().map(Value.Struct.class::cast).toList();
+    }
+
+    /** The other rows of {@code system:sync_peers} are addresses at which no peer has answered. */
+    private static boolean isPeer(Value.Struct row) {
+        return !row.get("role").equals(Value.NULL);
+    }
+
+    /** Not shortened to the terminal's width, since an error ends with its remedy. */
+    private static void printConnections(PrintWriter out, List<Value.Struct> peers) {
+        Table table = new Table(List.of("address or peer", "status", "last error"));
+        for (Value.Struct row : peers) {
+            Value error = row.get("last_error") instanceof Value.Text text ? text : Value.MISSING;
+            if (row.get("address") instanceof Value.Text address) {
+                table.add(List.of(address, row.get("status"), error));
+            } else if (error instanceof Value.Text) {
+                table.add(List.of(row.get("_id"), row.get("status"), error));
+            }
         }
+        if (!table.isEmpty()) {
+            table.print(out, Integer.MAX_VALUE);
+            out.println();
+        }
+    }
+
+    private static void printDegradations(PrintWriter out, List<Value.Struct> rows) {
+        if (rows.isEmpty()) {
+            return;
+        }
+        out.println(Count.of(rows.size(), "sync degradation") + " (system:sync_degradations)");
+        Table table = new Table(List.of("collection", "document", "direction", "peer", "reason", "detail"));
+        rows.stream()
+                .limit(SHOWN_DEGRADATIONS)
+                .forEach(row ->
+                        table.add(Stream.of("collection", "document_id", "direction", "peerKey", "reason", "detail")
+                                .map(row::get)
+                                .map(value -> value.equals(Value.NULL) ? Value.MISSING : value)
+                                .toList()));
+        table.print(out, Integer.MAX_VALUE);
+        if (rows.size() > SHOWN_DEGRADATIONS) {
+            out.println("and " + Count.number(rows.size() - SHOWN_DEGRADATIONS) + " more; --format json lists all");
+        }
+        out.println();
+    }
+
+    private static void print(
+            PrintWriter out, String noun, List<Value.Struct> rows, Function<List<Value.Struct>, Table> table) {
         out.println(Count.of(rows.size(), noun));
         if (!rows.isEmpty()) {
             table.apply(rows).print(out, Console.columns());
@@ -109,15 +161,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private static Table peerTable(List<Value.Struct> peers) {
         Table table = new Table(List.of(
-                "peer",
-                "role",
-                "status",
-                "acked commit",
-                "lag (commits)",
-                "lag (documents)",
-                "sent",
-                "received",
-                "last error"));
+                "peer", "role", "status", "acked commit", "lag (commits)", "lag (documents)", "sent", "received"));
         for (Value.Struct peer : peers) {
             table.add(List.of(
                     peer.get("_id"),
@@ -127,8 +171,7 @@ final class StatusCommand implements Callable<Integer> {
                     field(peer.get("lag"), "commits"),
                     field(peer.get("lag"), "documents"),
                     bytes(peer.get("sent")),
-                    bytes(peer.get("received")),
-                    peer.get("last_error").equals(Value.NULL) ? Value.MISSING : peer.get("last_error")));
+                    bytes(peer.get("received"))));
         }
         return table;
     }
@@ -151,6 +194,13 @@ final class StatusCommand implements Callable<Integer> {
     private static Value bytes(Value value) {
         Value amount = field(value, "bytes") instanceof Value.Int inside ? inside : value;
         return amount instanceof Value.Int number ? Value.of(Count.bytes(number.value())) : value;
+    }
+
+    /** The rows of a system collection that a server of an older version may lack. */
+    private static List<Value> rowsIfKnown(StatementClient client, String name) {
+        boolean isKnown = !rows(client, "SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
+                .isEmpty();
+        return isKnown ? rows(client, "SELECT * FROM system:" + name) : List.of();
     }
 
     private static List<Value> rows(StatementClient client, String statement) {

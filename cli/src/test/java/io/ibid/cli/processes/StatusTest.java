@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,32 @@ class StatusTest {
                             "withheld");
             assertThat(server.http().execute(INFO, Value.Struct.EMPTY).status()).isEqualTo(400);
             assertThat(team.command(server, "status")).contains("1 peer", "Connected");
+        }
+    }
+
+    @Test
+    void status_and_stderr_say_why_an_address_and_a_document_do_not_sync() throws Exception {
+        try (Team team = new Team(folder)) {
+            Child server = team.server("server", "--dev-token", "right");
+            String url = server.http().uri("/").toString();
+            Child peer = team.peer("peer", "--connect", server.peerAddress(), "--connect", url, "--dev-token", "wrong");
+            // The wire repeats the key for each field, so that this small document does not fit into a message.
+            String fields = IntStream.range(0, 20_000)
+                    .mapToObj(i -> "'f" + i + "': true")
+                    .collect(Collectors.joining(","));
+            peer.http()
+                    .require("INSERT INTO cars DOCUMENTS ({'_id': 'wide', '" + "k".repeat(900) + "': {" + fields
+                            + "}})");
+            team.awaitCount(peer, "SELECT * FROM system:sync_degradations", 1);
+            team.awaitCount(peer, PEERS + " WHERE last_error LIKE '%token%'", 1);
+
+            String refusal = "the server refuses the login: the token is not the one of this server";
+            assertThat(team.command(peer, "status"))
+                    .contains("1 peer\n", "1 sync degradation ")
+                    .containsPattern("ws://127.0.0.1:\\d+/_ditto +Not Connected +" + refusal)
+                    .containsPattern("cars +wide +outgoing +pk\\S+ +documentTooBig");
+            assertThat(peer.log()).containsOnlyOnce(refusal).contains("no --subscribe");
+            assertThat(server.log()).containsOnlyOnce("the token is not the one of this server");
         }
     }
 

@@ -1,16 +1,23 @@
 package io.ibid.peer.logging;
 
+import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_AGE_MS;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_BYTES;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.text.ParsePosition;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -23,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * megabyte or its day; the oldest are deleted. A disk that fails costs lines and nothing else. Any thread.
  */
 final class LogFiles implements AutoCloseable {
-    static final long FILE_BYTES_MAX = 1 << 20;
-    static final Duration FILE_AGE_MAX = Duration.ofHours(24);
-    static final int FILES_MAX = 15;
-    /** Of an export, without the file that grows. More can only be there when somebody has put it there. */
-    static final long EXPORT_BYTES_MAX = 16 << 20;
 
     private static final String CURRENT = "ibid.log";
     private static final Pattern ROTATED = Pattern.compile("ibid-.*\\.log\\.gz");
@@ -50,7 +52,8 @@ final class LogFiles implements AutoCloseable {
         byte[] encoded = line.getBytes(StandardCharsets.UTF_8);
         try {
             OutputStream open = out == null ? open() : out;
-            if (bytes > 0 && (bytes + encoded.length > FILE_BYTES_MAX || isOld())) {
+            if (bytes > 0 && (LOG_FILE_BYTES.isExceededBy(bytes + encoded.length) || isOld())) {
+                out = null;
                 open.close();
                 rotate();
                 open = open();
@@ -67,7 +70,8 @@ final class LogFiles implements AutoCloseable {
     }
 
     private boolean isOld() {
-        return Duration.between(begun, clock.instant()).compareTo(FILE_AGE_MAX) >= 0;
+        return LOG_FILE_AGE_MS.isReachedBy(
+                Duration.between(begun, clock.instant()).toMillis());
     }
 
     private OutputStream open() throws IOException {
@@ -82,24 +86,38 @@ final class LogFiles implements AutoCloseable {
 
     private void rotate() throws IOException {
         Path current = folder.resolve(CURRENT);
-        Path rotated = folder.resolve("ibid-" + STAMP.format(clock.instant()) + ".log.gz");
-        for (int i = 1; Files.exists(rotated); i++) {
-            rotated = folder.resolve("ibid-" + STAMP.format(clock.instant()) + "-" + i + ".log.gz");
-        }
+        List<Path> old = rotated();
+        Path rotated = folder.resolve("ibid-" + STAMP.format(nextStamp(old)) + ".log.gz");
         try (OutputStream compressed = new GZIPOutputStream(Files.newOutputStream(rotated))) {
             Files.copy(current, compressed);
         }
         Files.delete(current);
-        List<Path> old = rotated();
-        for (Path oldest : old.subList(0, Math.max(0, old.size() - (FILES_MAX - 1)))) {
-            Files.delete(oldest);
+        old.add(rotated);
+        while (LOG_FILES.isReachedBy(old.size())) {
+            Files.delete(old.removeFirst());
+        }
+    }
+
+    /** Later than the newest file's also after the clock was set back, since files are exported and deleted in the order of their names. */
+    private Instant nextStamp(List<Path> rotated) {
+        Instant now = clock.instant();
+        if (rotated.isEmpty()) {
+            return now;
+        }
+        try {
+            String name = String.valueOf(rotated.getLast().getFileName());
+            Instant next = Instant.from(STAMP.parse(name, new ParsePosition("ibid-".length())))
+                    .plusMillis(1);
+            return next.isAfter(now) ? next : now;
+        } catch (DateTimeParseException foreignFile) {
+            return now;
         }
     }
 
     /** Oldest first. */
     private List<Path> rotated() throws IOException {
         if (!Files.isDirectory(folder)) {
-            return List.of();
+            return new ArrayList<>();
         }
         try (Stream<Path> files = Files.list(folder)) {
             return new ArrayList<>(files.filter(file ->
@@ -113,9 +131,9 @@ final class LogFiles implements AutoCloseable {
     synchronized void exportTo(OutputStream target) throws IOException {
         List<Path> rotated = rotated();
         int first = rotated.size();
-        for (long left = EXPORT_BYTES_MAX; first > 0; first--) {
-            left -= Files.size(rotated.get(first - 1));
-            if (left < 0) {
+        for (long exported = 0; first > 0; first--) {
+            exported += Files.size(rotated.get(first - 1));
+            if (LOG_EXPORT_BYTES.isExceededBy(exported)) {
                 break;
             }
         }

@@ -1,5 +1,7 @@
 package io.ibid.peer.logging;
 
+import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
+
 import io.ibid.core.env.Logs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,9 +37,6 @@ public final class LogRouter implements Logs.Sink {
     /** The only one. */
     public static final LogRouter INSTANCE = new LogRouter();
 
-    /** Lines that wait for a callback; more are dropped. */
-    private static final int WAITING_MAX = 10_000;
-
     private final boolean hasProvider = hasProvider();
     private final LinkedHashMap<Path, LogFiles> files = new LinkedHashMap<>();
     private final ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
@@ -45,9 +44,8 @@ public final class LogRouter implements Logs.Sink {
             1,
             1,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_MAX),
-            Thread.ofPlatform().name("ibid-log").daemon().factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("ibid-log").daemon().factory());
     private volatile @Nullable LogFiles current;
     private volatile @Nullable Callback callback;
     private volatile @Nullable Path textFile;
@@ -96,7 +94,8 @@ public final class LogRouter implements Logs.Sink {
 
     private void tell(LogLine line) {
         Callback told = callback;
-        if (told != null) {
+        if (told != null
+                && !LOG_CALLBACK_QUEUE_LINES.isReachedBy(callbacks.getQueue().size())) {
             callbacks.execute(() -> call(told, line));
         }
         Path text = textFile;

@@ -1,7 +1,10 @@
 package io.ibid.peer.runtime;
 
+import static io.ibid.core.threshold.SdkThreshold.DEVICE_NAME_BYTES;
+
 import io.ibid.core.mesh.PeerDescription;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +14,6 @@ import java.util.Locale;
 
 /** The machine that this process runs on, as other peers are told of it. */
 public final class Device {
-    /** Bytes of UTF-8. */
-    private static final int NAME_BYTES_MAX = 24;
 
     private Device() {}
 
@@ -33,7 +34,7 @@ public final class Device {
                 : name.startsWith("mac") ? "macOS" : name.startsWith("windows") ? "Windows" : "Generic";
     }
 
-    /** The host's name, as the environment tells it. */
+    /** The host's name, as the environment or the system tells it. */
     public static String name() {
         for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
             String name = System.getenv(variable);
@@ -41,9 +42,29 @@ public final class Device {
                 return shortened(name);
             }
         }
+        return shortened(systemName(Path.of("/etc/hostname")));
+    }
+
+    /**
+     * The content of the file or, where there is none as on macOS, the output of {@code uname -n}. {@code InetAddress.getLocalHost} would look
+     * the name up, which takes seconds without a network.
+     */
+    static String systemName(Path hostnameFile) {
         try {
-            return shortened(Files.readString(Path.of("/etc/hostname")).strip());
-        } catch (IOException unknown) { // not a Unix, or one that keeps its name elsewhere
+            String name =
+                    Files.exists(hostnameFile) ? Files.readString(hostnameFile).strip() : "";
+            if (name.isEmpty()) {
+                Process uname = new ProcessBuilder("uname", "-n")
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+                try (InputStream out = uname.getInputStream()) {
+                    name = new String(out.readAllBytes(), StandardCharsets.UTF_8)
+                            .strip()
+                            .replaceFirst("\\.local$", "");
+                }
+            }
+            return name.isEmpty() ? operatingSystem() : name;
+        } catch (IOException notUnix) {
             return operatingSystem();
         }
     }
@@ -51,8 +72,9 @@ public final class Device {
     /** As much of a name as fits, whole characters. */
     public static String shortened(String name) {
         CharBuffer in = CharBuffer.wrap(name);
-        ByteBuffer out = ByteBuffer.allocate(NAME_BYTES_MAX);
-        StandardCharsets.UTF_8.newEncoder().encode(in, out, true);
+        ByteBuffer out = ByteBuffer.allocate(DEVICE_NAME_BYTES.intValue());
+        DEVICE_NAME_BYTES.observe(
+                StandardCharsets.UTF_8.newEncoder().encode(in, out, true).isOverflow());
         return name.substring(0, in.position());
     }
 }

@@ -1,7 +1,10 @@
 package io.ibid.peer.runtime;
 
+import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
+
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.Value;
+import io.ibid.peer.logging.Excerpt;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,10 +15,7 @@ final class RecentErrors implements Logs.Errors {
     /** The only one: all databases of a process share its log. */
     static final RecentErrors INSTANCE = new RecentErrors();
 
-    private static final int KEPT = 10;
-    private static final int MESSAGE_CHARS_MAX = 500;
-
-    private final Deque<Value> errors = new ArrayDeque<>(KEPT);
+    private final Deque<Value> errors = new ArrayDeque<>();
 
     private RecentErrors() {}
 
@@ -24,10 +24,10 @@ final class RecentErrors implements Logs.Errors {
         Value error = Value.Struct.builder()
                 .put("timestamp", Value.of(Instant.now().toString()))
                 .put("target", Value.of(logger))
-                .put("message", Value.of(message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX))))
+                .put("message", Value.of(Excerpt.of(message)))
                 .build();
         synchronized (errors) {
-            if (errors.size() == KEPT) {
+            while (RECENT_ERRORS.isReachedBy(errors.size())) {
                 errors.removeFirst();
             }
             errors.addLast(error);

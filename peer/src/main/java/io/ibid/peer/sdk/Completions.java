@@ -1,5 +1,7 @@
 package io.ibid.peer.sdk;
 
+import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * delays others by a millisecond at most. Any thread.
  */
 final class Completions {
-    private static final long LONG_NS = 100_000;
 
     private final Executor threads;
     private final Executor soon;
@@ -92,7 +93,7 @@ final class Completions {
         private volatile long sinceNs = System.nanoTime();
 
         boolean isHeldUp() {
-            return System.nanoTime() - sinceNs > LONG_NS;
+            return SLOW_CONTINUATION_NS.isExceededBy(System.nanoTime() - sinceNs);
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.ibid.peer.sdk;
 
+import static io.ibid.core.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.core.threshold.SdkThreshold.PIPELINED_WRITES;
+
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -23,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * else begins when they have ended, and so sees what they wrote.
  */
 public final class Stages implements AutoCloseable {
-    private static final int IDLE_SECONDS = 10;
-    private static final int AHEAD_MAX = 64;
 
     private final Supplier<? extends Exception> closedError;
     private final ThreadPoolExecutor lane;
     private final ThreadPoolExecutor callbacks;
     private final Completions completions;
-    private final Semaphore ahead = new Semaphore(AHEAD_MAX);
+    private final int aheadMax = PIPELINED_WRITES.intValue();
+    private final Semaphore ahead = new Semaphore(aheadMax);
     private int pending;
     private boolean closing;
 
@@ -43,16 +45,16 @@ public final class Stages implements AutoCloseable {
         lane = new ThreadPoolExecutor(
                 1,
                 1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
+                IDLE_THREAD_MS.value(),
+                TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
                 StatementThread.factory(name + "-statements-"));
         lane.allowCoreThreadTimeOut(true);
         callbacks = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
+                IDLE_THREAD_MS.value(),
+                TimeUnit.MILLISECONDS,
                 new SynchronousQueue<>(),
                 StatementThread.factory(name + "-stage-"),
                 // After close there is no pool any more, but whoever waits for a stage is still to be told.
@@ -95,7 +97,9 @@ public final class Stages implements AutoCloseable {
         CompletableFuture<R> stage = new CompletableFuture<>();
         if (enter(stage)) {
             lane.execute(() -> {
-                ahead.acquireUninterruptibly();
+                if (PIPELINED_WRITES.observe(!ahead.tryAcquire())) {
+                    ahead.acquireUninterruptibly();
+                }
                 try {
                     work.begin((result, failure) -> endAhead(result, failure, then, stage));
                 } catch (Throwable e) { // the stage carries it
@@ -121,8 +125,8 @@ public final class Stages implements AutoCloseable {
 
     /** Lane. Until the writes that were begun have ended. */
     private void awaitAhead() {
-        ahead.acquireUninterruptibly(AHEAD_MAX);
-        ahead.release(AHEAD_MAX);
+        ahead.acquireUninterruptibly(aheadMax);
+        ahead.release(aheadMax);
     }
 
     /** As {@link #submit}, but at once and beside everything else: for work that must not wait for what was submitted before. */

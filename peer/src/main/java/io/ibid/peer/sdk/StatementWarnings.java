@@ -1,7 +1,10 @@
 package io.ibid.peer.sdk;
 
+import static io.ibid.core.threshold.SdkThreshold.WARNED_STATEMENTS;
+
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Warning;
+import io.ibid.peer.logging.Excerpt;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,9 +16,8 @@ import org.slf4j.Logger;
  */
 public final class StatementWarnings {
     private static final Logger LOG = Logs.of("io.ibid.statements");
-    private static final int KNOWN_MAX = 4096;
-    private static final int SHOWN_MAX = 500;
 
+    /** Excerpts with the hash of the whole text, which may be megabytes long. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     /** What a run of the statement warned about. */
@@ -23,11 +25,11 @@ public final class StatementWarnings {
         if (warnings.isEmpty()) {
             return;
         }
-        if (known.size() >= KNOWN_MAX) {
+        if (WARNED_STATEMENTS.isReachedBy(known.size())) {
             known.clear();
         }
-        if (known.add(text)) {
-            String shown = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
+        String shown = Excerpt.of(text);
+        if (known.add(text.hashCode() + shown)) {
             warnings.forEach(warning -> LOG.warn("{}, in: {}", warning.description(), shown));
         }
     }

@@ -1,5 +1,7 @@
 package io.ibid.peer.sdk;
 
+import static io.ibid.core.threshold.SdkThreshold.IDLE_THREAD_MS;
+
 import io.ibid.core.env.Logs;
 import java.util.Objects;
 import java.util.Set;
@@ -30,7 +32,7 @@ public final class Watches implements AutoCloseable {
         this.ticks = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name(name + "-watches").daemon().factory());
         ticks.setRemoveOnCancelPolicy(true);
-        ticks.setKeepAliveTime(10, TimeUnit.SECONDS);
+        ticks.setKeepAliveTime(IDLE_THREAD_MS.value(), TimeUnit.MILLISECONDS);
         ticks.allowCoreThreadTimeOut(true);
     }
 

@@ -110,7 +110,9 @@ final class LoginClient {
             throw new IOException(
                     "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
+            throw e.getCause() instanceof IOException failed
+                    ? failed
+                    : new IOException("the login failed", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while logging in", e);

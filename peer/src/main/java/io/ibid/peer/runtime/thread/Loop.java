@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
+import static io.ibid.core.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
+
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -19,8 +21,6 @@ import java.util.function.Consumer;
  * is started when there is something for it: opening a database does not wait for threads to come up.
  */
 public final class Loop implements Executor, AutoCloseable {
-    /** Tasks of others that a borrower runs at most. */
-    private static final int BORROWED_MAX = 16;
 
     private static final int SPINS = 100;
 
@@ -69,7 +69,7 @@ public final class Loop implements Executor, AutoCloseable {
         }
         run(task);
         for (int borrowed = 0; pending.decrementAndGet() > 0; borrowed++) {
-            if (borrowed == BORROWED_MAX || !(tasks.peek() instanceof Soon next)) {
+            if (BORROWED_LOOP_TASKS.isReachedBy(borrowed) || !(tasks.peek() instanceof Soon next)) {
                 handOver();
                 return;
             }

@@ -1,5 +1,9 @@
 package io.ibid.peer.runtime.thread;
 
+import static io.ibid.core.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
+import static io.ibid.core.threshold.SdkThreshold.SLOW_LISTENER_NS;
+
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -16,20 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A few threads share all deliveries: mostly a listener is done at once, and a thread each would cost the writer who causes a thousand
  * deliveries more than the deliveries themselves. But listeners are the application's code and may block for as long as they like. So a
- * thread that has been in one listener for {@link #STUCK_NS} while others wait is replaced, and ends when its listener does: a listener
+ * thread that has been in one listener for {@code SLOW_LISTENER_NS} while others wait is replaced, and ends when its listener does: a listener
  * that blocks for ever holds a thread of its own and delays the others no longer than that.
  */
 public final class ObserverThreads implements Executor, AutoCloseable {
-    static final long STUCK_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Ten deliveries a second, each alone, cost half a thousandth of a processor for this. The only processor has something better to do. */
     private static final long LINGER_NS =
             Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(50) : 0;
-
-    private static final long IDLE_SECONDS = 10;
-
-    /** The watch looks so often at an empty queue before it rests. */
-    private static final int LOOKS = 100;
 
     private final LinkedTransferQueue<Runnable> deliveries = new LinkedTransferQueue<>();
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
@@ -93,9 +91,9 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         int empty = 0;
         while (!closed) {
             empty = deliveries.isEmpty() ? empty + 1 : 0;
-            if (empty < LOOKS) {
+            if (!LISTENER_WATCHDOG_IDLE_CHECKS.isReachedBy(empty)) {
                 replaceStuck();
-                LockSupport.parkNanos(this, STUCK_NS);
+                LockSupport.parkNanos(this, SLOW_LISTENER_NS.value());
             } else {
                 empty = 0;
                 watching.set(false);
@@ -133,7 +131,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         private volatile long sinceNs;
 
         boolean isStuck(long now) {
-            return busy && now - sinceNs > STUCK_NS;
+            return busy && SLOW_LISTENER_NS.isExceededBy(now - sinceNs);
         }
 
         @Override
@@ -178,7 +176,9 @@ public final class ObserverThreads implements Executor, AutoCloseable {
                 return soon;
             }
             try {
-                return deliveries.poll(IDLE_SECONDS, TimeUnit.SECONDS);
+                Runnable delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
+                IDLE_THREAD_MS.observe(delivery == null);
+                return delivery;
             } catch (InterruptedException e) { // then another thread takes over
                 Thread.currentThread().interrupt();
                 return null;

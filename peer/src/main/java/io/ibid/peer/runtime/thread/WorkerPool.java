@@ -1,5 +1,8 @@
 package io.ibid.peer.runtime.thread;
 
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_WORKERS_MS;
+import static io.ibid.core.threshold.SdkThreshold.IDLE_THREAD_MS;
+
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -11,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded pool of platform threads that takes blocking work off the loop. Threads are made as needed and end after 10 s idle.
+ * The bounded pool of platform threads that takes blocking work off the loop. Threads are made as needed and end when idle.
  *
  * <p>When the work of a unit is written, the worker borrows the loop to say so and takes the sync itself, as a writer does: else a change
  * from a partner would meet two more sleeping threads on its way to the observers.
@@ -25,7 +28,12 @@ public final class WorkerPool implements Offload, AutoCloseable {
         this.loop = loop;
         this.syncs = syncs;
         this.threads = new ThreadPoolExecutor(
-                size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), StatementThread.factory(name));
+                size,
+                size,
+                IDLE_THREAD_MS.value(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                StatementThread.factory(name));
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -50,12 +58,12 @@ public final class WorkerPool implements Offload, AutoCloseable {
         }
     }
 
-    /** Lets running work end (at most 10 s) and starts no more. */
+    /** Lets running work end for a limited time and starts no more. */
     @Override
     public void close() {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(10, TimeUnit.SECONDS)) {
+            if (CLOSE_WORKERS_MS.observe(!threads.awaitTermination(CLOSE_WORKERS_MS.value(), TimeUnit.MILLISECONDS))) {
                 threads.shutdownNow();
             }
         } catch (InterruptedException e) {

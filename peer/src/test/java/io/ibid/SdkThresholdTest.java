@@ -1,0 +1,361 @@
+package io.ibid;
+
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_WORKERS_MS;
+import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
+import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
+import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_AGE_MS;
+import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
+import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
+import static io.ibid.core.threshold.SdkThreshold.SLOW_LISTENER_NS;
+import static io.ibid.core.threshold.SdkThreshold.WARNED_STATEMENTS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.query.data.Warning;
+import io.ibid.core.threshold.SdkThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.LogLines;
+import io.ibid.peer.runtime.thread.DatabaseThreads;
+import io.ibid.peer.sdk.Stages;
+import io.ibid.peer.sdk.StatementWarnings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.event.Level;
+
+/** Crosses every threshold of the SDK's threads, stages and logs. */
+@Tag("slow")
+@Timeout(300)
+class SdkThresholdTest {
+    private static final int OBSERVERS = 4;
+    private static final int WRITES = 60;
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning production = Tuning.production().recordingTo(coverage);
+
+    @TempDir
+    Path directory;
+
+    private int databases;
+
+    @Test
+    void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        for (long seed = 1; seed <= 5; seed++) {
+            writesKeepTheirOrderAndSlowObserversSeeTheLast(seed);
+        }
+        aBorrowedLoopKeepsTheOrderOfItsTasks();
+        onlyASlowContinuationIsOvertaken();
+        aBlockedListenerAndABlockedWorkerStopNothingElse();
+        closingEndsWorkThatDoesNotEndByItself();
+        logFilesRotateInOrderAlsoAfterTheClockWasSetBack();
+        aBlockedLogCallbackLosesLinesAndBlocksNobody();
+        diagnosticsAndMetadataAreBounded();
+
+        assertThat(coverage.gaps(SdkThreshold.values())).isEmpty();
+    }
+
+    private DittoConfig.Builder config() {
+        return new DittoConfig.Builder("shop").persistenceDirectory(directory.resolve("database-" + databases++));
+    }
+
+    /** Tiny values for this area alone; the model-based test draws all areas together. */
+    private Tuning tiny(Random random) {
+        Tuning tuning = production;
+        for (SdkThreshold threshold : SdkThreshold.values()) {
+            tuning = tuning.with(
+                    threshold,
+                    random.nextLong(
+                            threshold.range().tinyMin(), threshold.range().tinyMax() + 1));
+        }
+        return tuning;
+    }
+
+    private static long number(DittoQueryResult result) {
+        Map<String, Object> row = result.getItems().getFirst().getValue();
+        return (Long) row.get("n");
+    }
+
+    private void writesKeepTheirOrderAndSlowObserversSeeTheLast(long seed) throws Exception {
+        Random random = new Random(seed);
+        try (Tuning.Scope scope = tiny(random).install();
+                Ditto ditto = DittoFactory.create(config().build())) {
+            ditto.store.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 0})").close();
+            CountDownLatch sawTheLast = new CountDownLatch(OBSERVERS);
+            List<List<Long>> observed = new ArrayList<>();
+            for (int i = 0; i < OBSERVERS; i++) {
+                List<Long> seen = new CopyOnWriteArrayList<>();
+                observed.add(seen);
+                long delayNs = random.nextInt(3_000_000);
+                ditto.getStore().registerObserver("SELECT n FROM c", result -> {
+                    seen.add(number(result));
+                    LockSupport.parkNanos(delayNs);
+                    if (seen.getLast() == WRITES) {
+                        sawTheLast.countDown();
+                    }
+                });
+            }
+            List<CompletableFuture<Long>> reads = new ArrayList<>();
+            List<Long> expected = new ArrayList<>();
+            for (long n = 1; n <= WRITES; n++) {
+                // Has an effect only directly after the write before it.
+                ditto.getStore().execute("UPDATE c SET n = :n WHERE n = :n - 1", Map.of("n", n));
+                if (random.nextInt(6) == 0) {
+                    expected.add(n);
+                    reads.add(ditto.getStore()
+                            .execute("SELECT n FROM c", SdkThresholdTest::number)
+                            .toCompletableFuture());
+                }
+                if (random.nextInt(20) == 0) {
+                    Thread.sleep(30); // lets idle threads end
+                }
+            }
+            assertThat(reads.stream().map(CompletableFuture::join))
+                    .as("seed " + seed)
+                    .isEqualTo(expected);
+            sawTheLast.await();
+            assertThat(observed).allSatisfy(seen -> assertThat(seen).isSorted().doesNotHaveDuplicates());
+        }
+    }
+
+    private void aBorrowedLoopKeepsTheOrderOfItsTasks() throws InterruptedException {
+        BlockingQueue<Integer> order = new LinkedBlockingQueue<>();
+        try (Tuning.Scope scope = production.install();
+                DatabaseThreads threads = DatabaseThreads.of("test", 1, Throwable::printStackTrace)) {
+            threads.loop()
+                    .runSoon(() -> CompletableFuture.runAsync(() -> IntStream.range(0, 40)
+                                    .forEach(i -> threads.loop().runSoon(() -> order.add(i))))
+                            .join());
+            for (int i = 0; i < 40; i++) {
+                assertThat(order.take()).isEqualTo(i);
+            }
+        }
+    }
+
+    private void onlyASlowContinuationIsOvertaken() {
+        for (long slowNs : new long[] {0, Long.MAX_VALUE}) {
+            try (Tuning.Scope scope =
+                            production.with(SLOW_CONTINUATION_NS, slowNs).install();
+                    Stages stages = new Stages("test", IllegalStateException::new)) {
+                CompletableFuture<Integer> released = new CompletableFuture<>();
+                CompletableFuture<Integer> first = stages.submitHere(() -> 1, result -> released.join());
+                CompletableFuture<Boolean> overtook = stages.submitHere(() -> 2, result -> !first.isDone());
+                if (slowNs == 0) {
+                    overtook.join();
+                }
+                released.complete(1);
+                assertThat(overtook.join()).isEqualTo(slowNs == 0);
+            }
+        }
+    }
+
+    private void aBlockedListenerAndABlockedWorkerStopNothingElse() throws InterruptedException {
+        int listeners = Runtime.getRuntime().availableProcessors() + 1;
+        CountDownLatch begun = new CountDownLatch(listeners + 1);
+        CountDownLatch interrupted = new CountDownLatch(1);
+        Tuning tuning = production
+                .with(CLOSE_WORKERS_MS, 10)
+                .with(LISTENER_WATCHDOG_IDLE_CHECKS, 1)
+                .with(SLOW_LISTENER_NS, 20_000_000);
+        try (Tuning.Scope scope = tuning.install();
+                DatabaseThreads threads = DatabaseThreads.of("test", 1, Throwable::printStackTrace)) {
+            for (int i = 0; i < listeners; i++) {
+                threads.observers().execute(() -> {
+                    begun.countDown();
+                    Stages.awaitUninterruptibly(interrupted);
+                });
+            }
+            threads.workers()
+                    .run(
+                            () -> {
+                                begun.countDown();
+                                while (!Thread.interrupted()) {
+                                    LockSupport.park();
+                                }
+                                interrupted.countDown();
+                            },
+                            failure -> {});
+            begun.await();
+            while (!coverage.wasCrossed(LISTENER_WATCHDOG_IDLE_CHECKS)) {
+                Thread.sleep(5);
+            }
+        }
+        interrupted.await();
+    }
+
+    private void closingEndsWorkThatDoesNotEndByItself() throws Exception {
+        Tuning impatient = production.with(CLOSE_DRAIN_MS, 20);
+        DittoConfig config = config().build();
+        CompletableFuture<?> transaction;
+        try (Tuning.Scope scope = impatient.with(CLOSE_ABORT_MS, 60_000).install();
+                Ditto ditto = DittoFactory.create(config)) {
+            CountDownLatch written = new CountDownLatch(1);
+            transaction = ditto.getStore()
+                    .<Void>transaction(open -> open.execute("INSERT INTO c DOCUMENTS ({'n': 1})")
+                            .thenCompose(done -> {
+                                written.countDown();
+                                return new CompletableFuture<DittoTransaction.Result<Void>>();
+                            }))
+                    .toCompletableFuture();
+            written.await();
+        }
+        assertThatThrownBy(transaction::join).hasCauseInstanceOf(DittoException.class);
+        try (Ditto ditto = DittoFactory.create(config);
+                DittoQueryResult count = ditto.store.execute("SELECT COUNT(*) AS n FROM c")) {
+            assertThat(number(count)).isZero();
+        }
+
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletionStage<DittoAuthenticator.LoginResult> login;
+            Socket accepted;
+            try (Tuning.Scope scope = impatient.with(CLOSE_ABORT_MS, 20).install();
+                    Ditto ditto =
+                            DittoFactory.create(config().serverConnect("http://127.0.0.1:" + silent.getLocalPort())
+                                    .build())) {
+                login = ditto.getAuth().login("token", "provider");
+                accepted = silent.accept();
+            }
+            assertThat(login.toCompletableFuture().join().exception()).isNotNull();
+            accepted.close();
+        }
+    }
+
+    private static void log(String message) {
+        LogRouter.INSTANCE.log("test", Level.DEBUG, message, null);
+    }
+
+    private List<Integer> exportedNumbers(Tuning tuning) throws IOException {
+        Path export = directory.resolve("export.gz");
+        try (Tuning.Scope scope = tuning.install()) {
+            Files.deleteIfExists(export);
+            LogRouter.INSTANCE.export(export);
+        }
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(export))) {
+            return Pattern.compile("line (\\d+)")
+                    .matcher(new String(in.readAllBytes(), UTF_8))
+                    .results()
+                    .map(match -> Integer.valueOf(match.group(1)))
+                    .toList();
+        }
+    }
+
+    private void logFilesRotateInOrderAlsoAfterTheClockWasSetBack() throws IOException {
+        Path folder = Files.createDirectory(directory.resolve("logs"));
+        new GZIPOutputStream(Files.newOutputStream(folder.resolve("ibid-29990101T000000.000Z.log.gz"))).close();
+        LogRouter.INSTANCE.open(folder);
+        try {
+            try (Tuning.Scope scope =
+                    production.with(LOG_FILE_BYTES, 400).with(LOG_FILES, 4).install()) {
+                IntStream.range(0, 50).forEach(i -> log("line " + i));
+            }
+            try (Tuning.Scope scope =
+                    production.with(LOG_FILE_AGE_MS, 0).with(LOG_FILES, 4).install()) {
+                log("line 50");
+            }
+            try (Stream<Path> files = Files.list(folder)) {
+                assertThat(files).hasSize(4).noneMatch(file -> file.toString().contains("000000.000Z"));
+            }
+            List<Integer> kept = exportedNumbers(production);
+            assertThat(kept)
+                    .hasSizeGreaterThan(3)
+                    .isEqualTo(
+                            IntStream.rangeClosed(51 - kept.size(), 50).boxed().toList());
+            assertThat(exportedNumbers(production.with(LOG_EXPORT_BYTES, 1))).containsExactly(50);
+        } finally {
+            LogRouter.INSTANCE.close(folder);
+        }
+    }
+
+    private void aBlockedLogCallbackLosesLinesAndBlocksNobody() throws InterruptedException {
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        CountDownLatch released = new CountDownLatch(1);
+        Level minimum = LogRouter.INSTANCE.minimum();
+        LogRouter.INSTANCE.setMinimum(Level.DEBUG);
+        LogRouter.INSTANCE.setCallback((level, message) -> {
+            heard.add(message);
+            released.await();
+        });
+        try (Tuning.Scope scope = production.with(LOG_CALLBACK_QUEUE_LINES, 2).install()) {
+            log("first");
+            assertThat(heard.take()).isEqualTo("first");
+            Stream.of("second", "third", "lost").forEach(SdkThresholdTest::log);
+            released.countDown();
+            assertThat(List.of(heard.take(), heard.take())).containsExactly("second", "third");
+            log("last");
+            assertThat(heard.take()).isEqualTo("last");
+        } finally {
+            released.countDown();
+            LogRouter.INSTANCE.setCallback(null);
+            LogRouter.INSTANCE.setMinimum(minimum);
+        }
+    }
+
+    private void diagnosticsAndMetadataAreBounded() throws Exception {
+        try (Tuning.Scope scope = production
+                        .with(WARNED_STATEMENTS, 2)
+                        .with(RECENT_ERRORS, 2)
+                        .with(LOG_EXCERPT_CHARS, 6)
+                        .install();
+                Ditto ditto = DittoFactory.create(config().build());
+                LogLines log = new LogLines("io.ibid.statements")) {
+            StatementWarnings warnings = new StatementWarnings();
+            Stream.of("a", "a", "b", "c", "a")
+                    .forEach(text -> warnings.tell(text, List.of(new Warning(null, "warning"))));
+            assertThat(log.lines())
+                    .extracting(line -> line.substring(line.length() - 1))
+                    .containsExactly("a", "b", "c", "a");
+
+            Stream.of("first", "second", "third😀 error").forEach(Logs.of("test")::error);
+            try (DittoQueryResult errors =
+                    ditto.store.execute("SELECT value FROM system:system_info WHERE key = 'recent_errors'")) {
+                assertThat(errors.getItems().getFirst().getJsonString())
+                        .contains("\"second\"", "\"third...\"")
+                        .doesNotContain("first");
+            }
+
+            assertThat(Device.shortened("x".repeat(23) + "é")).isEqualTo("x".repeat(23));
+            assertThat(Device.shortened("till")).isEqualTo("till");
+            ditto.getPresence().setPeerMetadata(Map.of("a", "b"));
+            ditto.getSmallPeerInfo().setMetadata(Map.of("a", "b"));
+            Map<String, String> large = Map.of("a", "x".repeat(128 << 10));
+            assertThatThrownBy(() -> ditto.getPresence().setPeerMetadata(large))
+                    .hasMessageContaining("limit of 4096 bytes");
+            assertThatThrownBy(() -> ditto.getSmallPeerInfo().setMetadata(large))
+                    .hasMessageContaining("limit of 131072 bytes");
+        }
+    }
+}

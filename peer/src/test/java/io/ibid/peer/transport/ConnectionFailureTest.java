@@ -1,0 +1,203 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
+import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
+import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_INTERVAL_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.LogLines;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A connection that cannot succeed gives one warning with its cause, and its address is listed with that cause. */
+@Timeout(120)
+class ConnectionFailureTest {
+    private final Tuning.Scope fastRetries =
+            Tuning.production().with(DIAL_SHORT_BACKOFF_MS, 20).install();
+    private final LogLines log = new LogLines("io.ibid");
+    private final List<OpenDatabase> databases = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        databases.reversed().forEach(OpenDatabase::close);
+        log.close();
+        fastRetries.close();
+    }
+
+    private OpenDatabase open(String id, @Nullable SharedKey key) {
+        DatabaseOptions options = DatabaseOptions.peer(null, id);
+        OpenDatabase database = OpenDatabase.open(key == null ? options : options.sharing(key));
+        databases.add(database);
+        return database;
+    }
+
+    private static SharedKey newKey() {
+        return SharedKey.parse(TestKeys.shared(TestKeys.device()));
+    }
+
+    private String listener(String id, @Nullable SharedKey key) {
+        OpenDatabase database = open(id, key);
+        database.startSync(List.of("127.0.0.1:0"), List.of());
+        return database.listening().getFirst();
+    }
+
+    private OpenDatabase dial(String address, @Nullable SharedKey key) {
+        OpenDatabase device = open("shop", key);
+        if (ServerAddress.isUrl(address)) {
+            device.logins().use(ServerAddress.parse(address), Logins.DEVELOPMENT, "token");
+        }
+        device.startSync(List.of(), List.of(address));
+        return device;
+    }
+
+    private static String closedPort() throws IOException {
+        try (ServerSocket unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + unused.getLocalPort();
+        }
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(5);
+        }
+    }
+
+    private List<String> warnings(String part) {
+        return log.lines().stream()
+                .filter(line -> line.startsWith("WARN") && line.contains(part))
+                .toList();
+    }
+
+    /** Waits for the cause and for some more attempts. */
+    private void assertReportedOnce(OpenDatabase device, String cause) throws InterruptedException {
+        await(() -> !warnings("cannot connect").isEmpty()
+                && device.partners().toString().contains("last_error"));
+        Thread.sleep(200);
+        assertThat(warnings("cannot connect")).singleElement().asString().contains(cause);
+        await(() -> device.partners().toString().contains(cause));
+        Value.Struct row = device.partners().getFirst();
+        assertThat(row.get("status")).isEqualTo(Value.of("Not Connected"));
+        assertThat(warnings("cannot connect").getFirst()).contains(((Value.Text) row.get("address")).value());
+        assertThat(warnings("broke the protocol")).isEmpty();
+        device.close();
+        log.lines().removeIf(line -> line.contains("cannot connect"));
+    }
+
+    @Test
+    void a_closed_port_is_named_by_address_and_by_url() throws Exception {
+        assertReportedOnce(dial(closedPort(), null), "connection refused");
+        assertReportedOnce(dial("http://" + closedPort(), null), "connection refused");
+    }
+
+    @Test
+    void what_a_proxy_or_a_server_responds_is_named() throws Exception {
+        String redirect = MockServer.response("308 Moved\r\nLocation: https://127.0.0.1:1/elsewhere", "");
+        try (MockServer server = new MockServer(MockServer.afterLogin(MockServer.response("404 Not Found", "")))) {
+            assertReportedOnce(dial(server.url(), null), "the WebSocket upgrade was refused with HTTP status 404");
+            assertThat(server.requests).noneMatch(header -> header.contains("h2c"));
+            server.responses = MockServer.afterLogin(redirect);
+            assertReportedOnce(dial(server.url(), null), "308 and a redirect to https://127.0.0.1:1/elsewhere");
+            server.responses = path -> redirect;
+            assertReportedOnce(dial(server.url(), null), "308 and a redirect to https://127.0.0.1:1/elsewhere");
+            server.responses = path -> MockServer.response("502 Bad Gateway", "<html>");
+            assertReportedOnce(dial(server.url(), null), "HTTP status 502");
+        }
+    }
+
+    @Test
+    void a_login_that_the_application_ignores_is_reported_with_the_reason_of_the_server() throws Exception {
+        String refusal = MockServer.response("401 No", "{\"error\":{\"description\":\"the token has expired\"}}");
+        try (MockServer server = new MockServer(path -> refusal)) {
+            OpenDatabase device = open("shop", null);
+            device.startSync(List.of(), List.of(server.url()));
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> device.logins().login(ServerAddress.parse(server.url()), "provider", "token"))
+                        .hasMessageContaining("the token has expired");
+            }
+            assertReportedOnce(device, "the server refuses the login: the token has expired");
+        }
+    }
+
+    @Test
+    void a_wrong_or_missing_shared_key_and_an_untrusted_certificate_are_named() throws Exception {
+        String secured = listener("shop", newKey());
+        assertReportedOnce(dial(secured, newKey()), "wrong shared key");
+        assertReportedOnce(dial(secured, null), "this peer has no shared key");
+        assertReportedOnce(dial("https://" + secured, null), "the server's certificate is not trusted");
+        assertThat(warnings("rejected a connection")).hasSize(1);
+        assertReportedOnce(dial(listener("shop", null), newKey()), "both peers need the same shared key");
+        assertThat(warnings("the remote peer uses TLS")).hasSize(1);
+    }
+
+    @Test
+    void a_wrong_database_is_named() throws Exception {
+        assertReportedOnce(dial(listener("demo", null), null), "this is database \"shop\", not \"demo\"");
+    }
+
+    @Test
+    void a_remote_peer_that_is_too_slow_for_the_handshake_is_not_accused() throws Exception {
+        Tuning impatient = Tuning.production().with(HANDSHAKE_TIMEOUT_MS, 30).with(KEEPALIVE_INTERVAL_MS, 30);
+        try (Tuning.Scope scope = impatient.install();
+                MockServer silent = new MockServer(path -> "")) {
+            assertReportedOnce(dial(silent.address(), null), "no HELLO within 30 ms");
+        }
+    }
+
+    @Test
+    void the_same_cause_is_reported_again_after_a_success() throws Exception {
+        String address = closedPort();
+        OpenDatabase device = dial(address, null);
+        await(() -> warnings("connection refused").size() == 1);
+        OpenDatabase remote = open("shop", null);
+        remote.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
+        device.execute("INSERT INTO orders DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                .close();
+        remote.startSync(List.of(address), List.of());
+        await(() -> !device.partners().isEmpty()
+                && !device.partners().getFirst().get("last_commit_acked").equals(Value.of(0)));
+        assertThat(device.partners()).singleElement().satisfies(row -> {
+            assertThat(row.get("_id")).isEqualTo(Value.of(remote.peerKey()));
+            assertThat(row.get("last_error")).isEqualTo(Value.NULL);
+        });
+
+        remote.stopSync();
+        await(() -> warnings("connection refused").size() == 2);
+        await(() -> device.partners().getFirst().get("last_error").equals(Value.of("connection refused")));
+        assertThat(device.partners())
+                .singleElement()
+                .extracting(row -> row.get("address"))
+                .isEqualTo(Value.of(address));
+    }
+
+    @Test
+    void host_names_that_cannot_work_are_named() {
+        assertThat(NetworkErrors.describe(new ConnectException().initCause(new UnresolvedAddressException())))
+                .isEqualTo("unknown host");
+        assertThatThrownBy(() -> ServerAddress.parse("https://sync_server:4080"))
+                .hasMessageContaining("underscore");
+    }
+
+    @Test
+    void a_login_ends_by_the_wall_clock_too() {
+        long inAnHourNs = System.nanoTime() + 3_600_000_000_000L;
+        Logins.Login afterSleep =
+                new Logins.Login("j", 3_600_000, inAnHourNs, System.currentTimeMillis() - 1, "u", null);
+        assertThat(afterSleep.left()).isZero();
+    }
+}

@@ -1,0 +1,299 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
+import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
+import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_REJECTIONS;
+import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Link;
+import io.ibid.core.env.Links;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.TransportThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.LogLines;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Crosses every threshold of the transport, over loopback sockets. */
+@Tag("slow")
+@Timeout(300)
+class TransportThresholdTest {
+    private static final SharedKey KEY = SharedKey.parse(TestKeys.shared(TestKeys.device()));
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning production = Tuning.production().recordingTo(coverage);
+
+    /** One end of a connection. */
+    private static final class End implements Link.Handler, Links.Dialler {
+        final BlockingQueue<Link> links = new LinkedBlockingQueue<>();
+        final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
+        final BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
+
+        @Override
+        public Link.Handler connected(Link link) {
+            links.add(link);
+            return this;
+        }
+
+        @Override
+        public void failed(String reason) {
+            reasons.add(reason);
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            frames.add(frame);
+        }
+
+        @Override
+        public void drained() {}
+
+        @Override
+        public void closed(String reason) {
+            reasons.add(reason);
+        }
+    }
+
+    /** A listening transport under a tuning, which can dial itself. */
+    private static final class Network implements AutoCloseable {
+        final ExecutorService loop = Executors.newSingleThreadExecutor();
+        final End near = new End();
+        final End far = new End();
+        final Tuning.Scope scope;
+        final Transport transport;
+        final PeerAddress address;
+
+        Network(Tuning tuning, @Nullable SharedKey key) {
+            scope = tuning.install();
+            transport = new Transport(loop, loop, "t", TestKeys.device(), "pk", key);
+            address = transport
+                    .listen(PeerAddress.parse("127.0.0.1:0"), far::connected)
+                    .address();
+        }
+
+        Link connect() throws InterruptedException {
+            transport.dial(address.toString(), near);
+            return near.links.take();
+        }
+
+        Socket rawClient() throws IOException {
+            return new Socket(InetAddress.getLoopbackAddress(), address.port());
+        }
+
+        String failureOfDialling(String url) throws InterruptedException {
+            transport.logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "token");
+            transport.dial(url, near);
+            return near.reasons.take();
+        }
+
+        @Override
+        public void close() {
+            transport.close();
+            loop.shutdownNow();
+            scope.close();
+        }
+    }
+
+    @Test
+    void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        for (long seed = 1; seed <= 12; seed++) {
+            framesArriveWholeAndInOrder(seed);
+        }
+        framesAndQueuesAreBounded();
+        aLinkClosesAlthoughTheRemotePeerDoesNot();
+        handshakesAreBounded();
+        loginsAreBounded();
+        aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt();
+        rejectionsAreRememberedUpToABound();
+
+        assertThat(coverage.gaps(TransportThreshold.values())).isEmpty();
+    }
+
+    private static byte[] frame(int length, Random random) {
+        byte[] frame = new byte[length];
+        random.nextBytes(frame);
+        Arrays.fill(frame, 0, random.nextBoolean() ? length : 2, (byte) 0);
+        return frame;
+    }
+
+    private void framesArriveWholeAndInOrder(long seed) throws Exception {
+        Random random = new Random(seed);
+        List<byte[]> frames = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            frames.add(frame(2 + random.nextInt(1 << random.nextInt(17)), random));
+        }
+        try (Network network = new Network(Tuning.tiny(seed).recordingTo(coverage), seed % 3 == 0 ? KEY : null)) {
+            Link link = network.connect();
+            // Half of the frames one by one, the rest in a burst.
+            for (byte[] frame : frames.subList(0, 50)) {
+                network.loop.execute(() -> link.send(frame, true));
+                assertThat(network.far.frames.take()).as("seed " + seed).isEqualTo(frame);
+            }
+            network.loop.execute(() -> frames.subList(50, 100).forEach(frame -> link.send(frame, true)));
+            for (byte[] frame : frames.subList(50, 100)) {
+                assertThat(network.far.frames.take()).as("seed " + seed).isEqualTo(frame);
+            }
+            network.loop.execute(() -> link.close("done"));
+            assertThat(network.far.reasons.take()).isEqualTo(NetworkErrors.CLOSED_BY_REMOTE);
+            assertThat(network.near.reasons.take()).isEqualTo("done");
+        }
+    }
+
+    private void framesAndQueuesAreBounded() throws Exception {
+        for (boolean compresses : new boolean[] {false, true}) {
+            try (Network network = new Network(production.with(LINK_FRAME_BYTES, 1_000), null)) {
+                Link link = network.connect();
+                network.loop.execute(() -> {
+                    link.send(new byte[1_000], compresses);
+                    link.send(new byte[1_001], compresses);
+                });
+                assertThat(network.far.reasons.take()).contains("are allowed");
+                assertThat(network.far.frames).singleElement().isEqualTo(new byte[1_000]);
+            }
+        }
+        try (Network network = new Network(production.with(LINK_SEND_QUEUE_BYTES, 1_000), null)) {
+            Link link = network.connect();
+            network.loop.execute(() -> link.send(new byte[1_001], false));
+            assertThat(network.near.reasons.take()).contains("does not read");
+        }
+    }
+
+    /** Over TLS, whose socket would wait for a blocked writer. */
+    private void aLinkClosesAlthoughTheRemotePeerDoesNot() throws Exception {
+        for (int megabytes : new int[] {0, 15}) {
+            try (Network network =
+                    new Network(production.with(LINK_FLUSH_MS, 500).with(LINK_LINGER_MS, 20), KEY)) {
+                Link link = network.connect();
+                network.far.links.take().pauseReading();
+                network.loop.execute(() -> {
+                    link.send(new byte[2], false);
+                    for (int i = 0; i < megabytes; i++) {
+                        link.send(new byte[1 << 20], false);
+                    }
+                    link.close("done");
+                });
+                assertThat(network.near.reasons.take()).isEqualTo("done");
+                assertThat(network.far.frames).hasSizeLessThan(2);
+            }
+        }
+    }
+
+    private void handshakesAreBounded() throws Exception {
+        try (Network network = new Network(production.with(PENDING_HANDSHAKES, 1), KEY);
+                Socket pending = network.rawClient();
+                Socket excess = network.rawClient()) {
+            assertThat(excess.getInputStream().read()).isEqualTo(-1);
+        }
+        try (Network network = new Network(production.with(TLS_HANDSHAKE_MS, 100), KEY);
+                LogLines log = new LogLines(Transport.class.getName());
+                Socket trickling = network.rawClient()) {
+            // A TLS record of 16 KiB, one byte at a time: no single read takes long.
+            trickling.getOutputStream().write(new byte[] {0x16, 3, 3, 0x40, 0});
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 2_000; i++) {
+                            trickling.getOutputStream().write(0);
+                            Thread.sleep(10);
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+            log.await("did not finish within 100 ms", 1);
+        }
+    }
+
+    private void loginsAreBounded() throws Exception {
+        try (MockServer server = new MockServer(path -> "HTTP/1.1 200 OK\r\nContent-Length: 300\r\n\r\n{\"chall")) {
+            try (Network network = new Network(production.with(LOGIN_RESPONSE_MS, 200), null)) {
+                assertThat(network.failureOfDialling(server.url()))
+                        .contains("did not respond to the login within 200 ms");
+            }
+            try (Network network = new Network(production.with(LOGIN_RESPONSE_BYTES, 6), null)) {
+                assertThat(network.failureOfDialling(server.url())).contains("longer than 6 bytes");
+            }
+            server.responses = MockServer.afterLogin("");
+            try (Network network = new Network(production.with(CONNECT_TIMEOUT_MS, 200), null)) {
+                assertThat(network.failureOfDialling(server.url())).isEqualTo("the connection timed out");
+            }
+            try (Network network = new Network(production.with(LOGIN_WAIT_MS, 10), null)) {
+                network.transport.dial(server.url(), network.near);
+                assertThat(network.near.reasons.take()).isEqualTo("nobody has logged in there");
+            }
+            server.responses = MockServer.afterLogin(MockServer.response("403 Forbidden", ""));
+            try (Network network = new Network(production, null)) {
+                assertThat(network.failureOfDialling(server.url())).contains("HTTP status 403");
+            }
+        }
+    }
+
+    private void aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt() throws Exception {
+        BlockingQueue<Consumer<Boolean>> requests = new LinkedBlockingQueue<>();
+        try (Tuning.Scope scope = production.install();
+                OpenDatabase asking = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
+                OpenDatabase busy = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
+            asking.askBeforeConnecting((peer, transport, metadata, answer) -> requests.add(answer));
+            asking.startSync(List.of("127.0.0.1:0"), List.of());
+            busy.startSync(List.of(), asking.listening());
+            Consumer<Boolean> request = requests.take();
+            while (!busy.partners().toString().contains(asking.peerKey())) {
+                Thread.sleep(5);
+            }
+            for (int i = 0; i < 80; i++) { // a frame for each, while the other side has not decided
+                busy.subscribe("SELECT * FROM c" + i, Value.Struct.EMPTY);
+                Thread.sleep(2);
+            }
+            asking.execute("INSERT INTO c79 DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                    .close();
+            request.accept(true);
+            while (!asking.partners().stream()
+                    .anyMatch(row -> !row.get("last_commit_acked").equals(Value.of(0)))) {
+                Thread.sleep(5);
+            }
+            assertThat(requests).as("a second connection").isEmpty();
+            try (Tuning.Scope impatient =
+                            production.with(CONNECTION_APPROVAL_MS, 10).install();
+                    LogLines log = new LogLines("io.ibid.core.sync.Dialling")) {
+                busy.stopSync();
+                busy.startSync(List.of(), asking.listening());
+                log.await("the connection ended during the handshake", 1);
+            }
+        }
+    }
+
+    private void rejectionsAreRememberedUpToABound() {
+        try (Tuning.Scope scope = production.with(REMEMBERED_REJECTIONS, 2).install()) {
+            Rejections rejections = new Rejections();
+            assertThat(Stream.of("a", "a", "b", "c", "b", "a").map(client -> rejections.isNew(client, "cause")))
+                    .containsExactly(true, false, true, true, false, true);
+            rejections.reset("c");
+            assertThat(rejections.isNew("c", "cause")).isTrue();
+        }
+    }
+}
