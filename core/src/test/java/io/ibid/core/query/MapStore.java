@@ -15,7 +15,7 @@ import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
@@ -129,7 +129,7 @@ final class MapStore implements Target, Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         calls.add((reverse ? "reverse " : "index ") + index.name() + " " + shown(span));
         return indexes.scan(index, documents(index.collection()).values(), span, reverse, typing);
     }

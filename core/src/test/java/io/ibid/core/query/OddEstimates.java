@@ -8,7 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -47,7 +47,7 @@ record OddEstimates(Source source, Random random) implements Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         return source.scanIndex(index, span, reverse, typing, limits);
     }
 

@@ -8,7 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -84,7 +84,7 @@ enum SourceFault {
         }
 
         @Override
-        public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+        public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
             Span wrong = switch (fault) {
                 case EXCLUDED_BOUNDS_INCLUDED -> span(span, true);
                 case INCLUDED_BOUNDS_EXCLUDED -> span(span, false);

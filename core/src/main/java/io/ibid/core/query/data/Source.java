@@ -1,6 +1,5 @@
 package io.ibid.core.query.data;
 
-import io.ibid.core.query.expression.Limits;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -37,7 +36,7 @@ public interface Source {
      * @param index one that {@link #indexes} lists
      * @param limits of the statement: finding the next entry may take a scan and a sort
      */
-    IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits);
+    IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits);
 
     /** Roughly how many documents have an id in the span, at a cost that does not grow with them; at least 0. */
     long estimate(String collection, Span ids);

@@ -9,7 +9,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
@@ -85,7 +85,7 @@ final class HypotheticalSource implements Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         throw new AssertionError("an index that does not exist: " + index);
     }
 

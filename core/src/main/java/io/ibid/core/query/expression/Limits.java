@@ -1,30 +1,13 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.value.Value;
 import java.util.function.Supplier;
 
 /**
  * What bounds one execution, and its moment. Confined to the execution it is given to.
  */
-public interface Limits {
-
-    /**
-     * Called for every row and in every long loop, so it must cost a few nanoseconds.
-     *
-     * @throws io.ibid.core.error.IbidException with {@code query/execution} when the statement was cancelled or its time is over
-     */
-    void check();
-
-    /** Takes memory for a sort, a group or a result that cannot stream; false when the statement or the process may not have more. */
-    boolean reserve(long bytes);
-
-    /** How much {@link #reserve} would grant now, for work that can trade memory for reads. */
-    default long availableBytes() {
-        return Long.MAX_VALUE;
-    }
-
-    /** Gives back what {@link #reserve} took. */
-    void release(long bytes);
+public interface Limits extends WorkLimits {
 
     /**
      * Takes memory for a result that is collected for a caller who wants all rows at once.

@@ -8,7 +8,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.DocumentScan;
 import io.ibid.core.store.read.IdRange;
@@ -88,7 +88,7 @@ final class TransactionSource implements Source {
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         if (!pendings.touches(index.collection())) {
             return base.found(index, span, reverse, typing, limits);
         }

@@ -6,7 +6,7 @@ import io.ibid.core.index.EntryWriter;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentEntries;
@@ -24,11 +24,11 @@ final class EntryReader {
     private final Index index;
     private final ReadSettings settings;
     private final Typing typing;
-    private final Limits limits;
+    private final WorkLimits limits;
     private final boolean isAffected;
     private final byte[] documents;
 
-    EntryReader(Image image, Index index, ReadSettings settings, Typing typing, Limits limits) {
+    EntryReader(Image image, Index index, ReadSettings settings, Typing typing, WorkLimits limits) {
         this.limits = limits;
         this.image = image;
         this.index = index;
@@ -47,7 +47,7 @@ final class EntryReader {
     }
 
     /** Of the statement that reads. */
-    Limits limits() {
+    WorkLimits limits() {
         return limits;
     }
 

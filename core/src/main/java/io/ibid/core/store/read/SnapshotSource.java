@@ -10,7 +10,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -61,11 +61,11 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     }
 
     @Override
-    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, Limits limits) {
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         return found(index, span, reverse, typing, limits);
     }
 
-    public FoundRows found(IndexShape shape, Span span, boolean reverse, Typing typing, Limits limits) {
+    public FoundRows found(IndexShape shape, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         Image image = snapshot.image();
         Index index = image.indexes().finished(shape);
         EntryReader reader = new EntryReader(image, index, settings, typing, limits);

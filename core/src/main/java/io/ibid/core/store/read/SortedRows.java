@@ -1,6 +1,6 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,7 +47,7 @@ final class SortedRows extends StandingRows {
 
     private final EntryReader reader;
     private final Scan scan;
-    private final Limits limits;
+    private final WorkLimits limits;
     private final Comparator<Position> order;
     private final TreeSet<Position> kept;
 
