@@ -1,6 +1,7 @@
 package io.ibid.simulation;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.util.SplittableRandom;
 
@@ -44,7 +45,16 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))
-                        .with(Tuning.tiny(seed))
+                        .with(tuning(seed))
                 : plan;
+    }
+
+    /** Anti-entropy repairs what other faults lose, and so hides them. It runs every few seconds in a fifth of the worlds only. */
+    private static Tuning tuning(long seed) {
+        Tuning tiny = Tuning.tiny(seed);
+        return seed % 5 == 0
+                ? tiny.with(SyncThreshold.ANTI_ENTROPY_INTERVAL_MS, 2_400)
+                        .with(SyncThreshold.ANTI_ENTROPY_PAUSE_MS, 3_000)
+                : tiny;
     }
 }

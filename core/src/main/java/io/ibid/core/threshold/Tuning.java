@@ -49,9 +49,10 @@ public final class Tuning {
         return all;
     }
 
-    /** The values of production. */
+    /** The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can reuse other tests. */
     public static Tuning production() {
-        return new Tuning(new ConcurrentHashMap<>(), new ThresholdCoverage());
+        Tuning outer = current();
+        return new Tuning(new ConcurrentHashMap<>(), outer == null ? new ThresholdCoverage() : outer.coverage);
     }
 
     /**
@@ -60,7 +61,7 @@ public final class Tuning {
      */
     public static Tuning tiny(long seed) {
         Tuning tuning = production();
-        long quarters = 1 + Math.floorMod(mix(seed), 4);
+        int quarters = 1 + Math.floorMod(mix(seed), 4);
         for (Threshold threshold : allThresholds()) {
             Threshold.Range range = threshold.range();
             long draw = mix(mix(seed) + threshold.name().hashCode());

@@ -1,0 +1,253 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.partner.RoutingFields;
+import io.ibid.core.sync.partner.SubscriptionQuota;
+import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reaches both sides of every threshold of sync: the tunable ones in storms, and the limits in scenes that expect them. */
+@Tag("slow")
+class SyncThresholdTest extends SessionScene {
+    private static final int STORMS = 100;
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning production = Tuning.production().recordingTo(coverage);
+
+    @Test
+    void both_sides_of_every_threshold_keep_every_promise() {
+        storms();
+        under(production, this::scenesOfOtherTests);
+        under(production, this::oversizedFrame);
+        under(
+                production
+                        .with(SyncThreshold.SUBSCRIPTIONS, 4)
+                        .with(SyncThreshold.SUBSCRIPTION_TEXT_CHARS, 60)
+                        .with(SyncThreshold.SUBSCRIPTION_BYTES, 80)
+                        .with(SyncThreshold.ALL_SUBSCRIPTIONS_BYTES, 100),
+                this::subscriptionLimits);
+        under(
+                production.with(SyncThreshold.ROUTED_COLLECTIONS, 1).with(SyncThreshold.ROUTING_FIELDS, 1),
+                this::routingLimits);
+        under(production.with(SyncThreshold.HANDSHAKE_TIMEOUT_MS, 500), this::lateResume);
+        under(production.with(SyncThreshold.REQUEST_TIMEOUT_MS, 0), this::lateAnswer);
+        under(
+                production.with(SyncThreshold.CACHED_TOKENS, 1).with(SyncThreshold.WARNED_ADDRESSES, 1),
+                this::moreRemotePeersThanAreRemembered);
+        under(production.with(SyncThreshold.LAG_DOCUMENTS, 5), this::cappedLag);
+        under(production.with(SyncThreshold.RECONCILIATION_LISTED_ITEMS, 8), this::rangeThatTheReceiverLacks);
+        under(
+                production
+                        .with(SyncThreshold.SUBSCRIPTIONS, 3)
+                        .with(SyncThreshold.PENALTY_MS, 2_000)
+                        .with(SyncThreshold.PENALTY_MEMORY_MS, 10_000)
+                        .with(SyncThreshold.PENALIZED_PEERS, 1),
+                this::penalties);
+        tooManyNeeds();
+
+        assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();
+    }
+
+    private void under(Tuning tuning, Runnable scene) {
+        try (Tuning.Scope scope = tuning.install()) {
+            lab = new Lab();
+            scene.run();
+        }
+    }
+
+    private void storms() {
+        Worlds.inOrder(
+                0,
+                STORMS - 1,
+                seed -> storm(seed, Climate.STORMY.tiny().plan(seed).tuning()),
+                report -> {
+                    assertThat(report.violation()).as(report.toString()).isNull();
+                    return true;
+                });
+    }
+
+    private World.Report storm(long seed, Tuning tuning) {
+        return World.run(Climate.STORMY.tiny().plan(seed).with(tuning.recordingTo(coverage)));
+    }
+
+    private void scenesOfOtherTests() {
+        new LinkTest().a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once();
+        new RestoreTest().a_restore_that_nobody_noticed_is_proved_by_the_first_partner_that_has_seen_more();
+        new StagingTest().a_partner_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();
+        new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);
+        new SetAsideTest().a_small_record_that_is_huge_on_the_wire_stops_only_itself(9_000);
+        new MassEvictionTest().a_sender_that_is_told_of_too_many_reconnects_once();
+    }
+
+    private void oversizedFrame() {
+        byte[] frame = new byte[SyncThreshold.FRAME_BYTES.intValue() + 1];
+        assertThatThrownBy(() -> new FrameReader().open(frame)).hasMessageContaining("1048576 are allowed");
+    }
+
+    private void subscriptionLimits() {
+        SubscriptionQuota quota = new SubscriptionQuota();
+        assertThatThrownBy(() -> quota.acquire(byName("x".repeat(60)))).hasMessageContaining("the limit is 80");
+        assertThatThrownBy(() -> quota.acquire(query(CARS + " WHERE name = '" + "x".repeat(60) + "'")))
+                .hasMessageContaining("the limit is 60");
+        quota.acquire(byName("a"));
+        assertThatThrownBy(() -> quota.acquire(byName("b".repeat(20)))).hasMessageContaining("the limit is 100");
+        quota.acquire(query(CARS));
+        assertThatThrownBy(() -> quota.acquire(query("SELECT * FROM b"))).hasMessageContaining("the limit of 2 ");
+        quota.release(query(CARS));
+        quota.acquire(query("SELECT * FROM b"));
+    }
+
+    private static SubscriptionQuery query(String text) {
+        return SubscriptionQuery.ofCanonical(text, Value.Struct.EMPTY);
+    }
+
+    private static SubscriptionQuery byName(String name) {
+        return SubscriptionQuery.ofCanonical(
+                CARS + " WHERE name = :n",
+                Value.Struct.builder().put("n", Value.of(name)).build());
+    }
+
+    private void routingLimits() {
+        RoutingFields routing = new RoutingFields();
+        routing.add(query(CARS + " WHERE a = 1 AND b = 2"));
+        routing.add(query("SELECT * FROM bikes WHERE a = 1"));
+
+        assertThat(routing.of("cars")).containsExactly("a");
+        assertThat(routing.of("bikes")).isEmpty();
+    }
+
+    /** Thirty seconds of SUBS, in messages of two and a half seconds each. */
+    private void subscribeOverASlowLink() {
+        lab = Lab.slow(100_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "c", "color", "x".repeat(60_000) + 7));
+        lab.start(
+                device,
+                List.of(server),
+                IntStream.range(0, 50)
+                        .mapToObj(i -> CARS + " WHERE color = '" + "x".repeat(60_000) + i + "'")
+                        .toArray(String[]::new));
+        lab.run(40_000);
+    }
+
+    @Test
+    void subscriptions_may_take_longer_to_send_than_the_handshake_timeout() {
+        subscribeOverASlowLink();
+
+        assertThat(Lab.knows(device, "cars", "c")).isTrue();
+        assertThat(errors()).isEmpty();
+    }
+
+    private void lateResume() {
+        subscribeOverASlowLink();
+        assertThat(errors()).anyMatch(error -> error.startsWith("BUSY no RESUME"));
+    }
+
+    private List<String> errors() {
+        return lab.sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .filter(Message.Fault.class::isInstance)
+                .map(Message.Fault.class::cast)
+                .map(fault -> fault.code() + " " + fault.text())
+                .toList();
+    }
+
+    /** A device with one car meets a server with many for the first time. */
+    private void compareWithServer(int cars) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of());
+        insertCars(server, cars);
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "color", "red"));
+        device.die(false);
+        lab.start(device, List.of(server), CARS);
+        lab.run(2_000);
+    }
+
+    private void lateAnswer() {
+        compareWithServer(10);
+        assertThat(errors()).anyMatch(error -> error.startsWith("BUSY RECON was not answered"));
+    }
+
+    private void rangeThatTheReceiverLacks() {
+        compareWithServer(600);
+        assertThat(IntStream.range(0, 600)).allMatch(i -> Lab.knows(device, "cars", "id-" + (100_000 + i)));
+        assertThat(errors()).isEmpty();
+    }
+
+    private void moreRemotePeersThanAreRemembered() {
+        List<SimulatedPeer> senders = List.of(lab.peer(false), lab.peer(false));
+        List<SimulatedPeer> strangers = List.of(lab.peer(false, "other"), lab.peer(false, "other"));
+        server = lab.peer(true);
+        lab.start(server, List.of());
+        strangers.forEach(stranger -> lab.start(stranger, List.of(server)));
+        for (int round = 1; round <= 2; round++) {
+            int written = round;
+            for (SimulatedPeer sender : senders) {
+                lab.start(sender, List.of(server));
+                lab.write(sender, t -> Lab.insert(t, "cars", sender.address(), "round", written));
+                lab.run(1_000);
+                sender.die(false);
+                assertThat(Lab.field(server, "cars", sender.address(), "round")).isEqualTo(String.valueOf(round));
+            }
+        }
+    }
+
+    private void cappedLag() {
+        connect();
+        server.die(false);
+        lab.run(100);
+        insertCars(device, 20);
+        lab.run(100);
+
+        Value.Struct lag = (Value.Struct)
+                Lab.row(device, "sync_peers", server.peerKey().toString()).get("lag");
+        assertThat(lag.get("documents")).isEqualTo(Value.of(5));
+    }
+
+    /** Peers subscribe to more than the server allows. Each is rejected for a while, and served once it keeps to the limit. */
+    private void penalties() {
+        server = lab.peer(true);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "c", "color", "red"));
+        List<SimulatedPeer> greedy = List.of(lab.peer(false), lab.peer(false));
+        String[] tooMany = IntStream.range(0, 4)
+                .mapToObj(i -> "SELECT * FROM `c" + i + "`")
+                .toArray(String[]::new);
+        for (SimulatedPeer peer : greedy) {
+            lab.start(peer, List.of(server), tooMany);
+        }
+        lab.run(5_000);
+        assertThat(errors()).contains("LIMIT SUBS with more than 3 queries");
+        greedy.forEach(peer -> peer.die(false));
+        lab.run(20_000);
+        lab.start(greedy.getLast(), List.of(server), tooMany);
+        lab.start(greedy.getFirst(), List.of(server), CARS);
+        lab.run(1_000);
+        assertThat(Lab.field(greedy.getFirst(), "cars", "c", "color")).isEqualTo("red");
+    }
+
+    private void tooManyNeeds() {
+        Tuning strict = production.with(SyncThreshold.NEEDS_PER_DOCUMENT, 1);
+        assertThat(LongStream.range(0, STORMS)
+                        .mapToObj(seed -> storm(seed, strict).violation())
+                        .anyMatch(violation ->
+                                violation != null && violation.getMessage().contains("was needed 1 times")))
+                .isTrue();
+    }
+}
