@@ -12,6 +12,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -55,6 +56,10 @@ class SyncThresholdTest extends SessionScene {
                         .with(SyncThreshold.PENALTY_MEMORY_MS, 10_000)
                         .with(SyncThreshold.PENALIZED_PEERS, 1),
                 this::penalties);
+        under(production.with(SyncThreshold.LIST_ITEMS, 16), () -> backfillInterruptedAfterNeeds(3));
+        under(production, this::serverLeavesDuringProgressiveSync);
+        under(production, this::twoProofsOfOneRestore);
+        under(production, this::rangeThatTheReceiverLacks);
         tooManyNeeds();
 
         assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();
@@ -240,6 +245,79 @@ class SyncThresholdTest extends SessionScene {
         lab.start(greedy.getFirst(), List.of(server), CARS);
         lab.run(1_000);
         assertThat(Lab.field(greedy.getFirst(), "cars", "c", "color")).isEqualTo("red");
+    }
+
+    /** Forty documents entered a parked query, so each round of NEED names sixteen. The link breaks after some rounds. */
+    private void backfillInterruptedAfterNeeds(int rounds) {
+        String red = CARS + " WHERE `cars`.`color` = 'red'";
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.write(
+                server,
+                t -> IntStream.range(0, 40).forEach(i -> Lab.insert(t, "cars", "c" + i, "color", "blue", "seats", 4)));
+        lab.start(device, List.of(server), red);
+        lab.run(1_000);
+        lab.unsubscribe(device, red);
+        lab.run(1_000);
+        lab.write(server, t -> IntStream.range(0, 40).forEach(i -> Lab.set(t, "cars", "c" + i, "color", "red")));
+        lab.run(2_000);
+        lab.subscribe(device, red);
+        for (int step = 0; step < 10_000 && Collections.frequency(lab.labels(), "NEED") < rounds; step++) {
+            lab.time.runUntil(lab.time.nowUs() + 10);
+        }
+        assertThat(lab.labels()).filteredOn("NEED"::equals).hasSize(rounds);
+        lab.network.resetOne();
+        lab.run(3_000);
+
+        assertThat(IntStream.range(0, 40))
+                .allMatch(i -> Lab.field(device, "cars", "c" + i, "seats").equals("4"));
+        assertThat(errors()).isEmpty();
+    }
+
+    /** A peer that waits for the device's progressive initial sync is served once the server has been away for a minute. */
+    private void serverLeavesDuringProgressiveSync() {
+        lab = Lab.showing(20_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        SimulatedPeer friend = lab.peer(false);
+        lab.start(server, List.of());
+        insertCars(server, 300);
+        lab.start(device, List.of(server), CARS);
+        lab.run(1_000);
+        server.die(false);
+        lab.start(friend, List.of(device), CARS);
+        lab.run(50_000);
+        assertThat(Lab.knows(friend, "cars", "id-100000")).isFalse();
+        lab.run(20_000);
+        assertThat(Lab.knows(friend, "cars", "id-100000")).isTrue();
+    }
+
+    /** Two peers prove the same restore before the slow disk has the new store id. The store changes its id once. */
+    private void twoProofsOfOneRestore() {
+        device = lab.deviceWithSlowDisk();
+        lab.start(device, List.of());
+        lab.write(device, t -> Lab.insert(t, "cars", "before", "color", "red"));
+        PowerCutStorage backup = device.disk().copy(7);
+        lab.write(device, t -> Lab.insert(t, "cars", "after", "color", "red"));
+        lab.start(lab.peer(false), List.of(device), CARS);
+        lab.start(lab.peer(false), List.of(device), CARS);
+        lab.run(10_000);
+        device.die(false);
+        device.restore(backup, false);
+        lab.sent.clear();
+        lab.start(device, List.of(), CARS);
+        lab.run(30_000);
+
+        assertThat(lab.resets()).filteredOn(Message.Reset.Reason.AHEAD::equals).hasSize(2);
+        assertThat(lab.sent.stream()
+                        .filter(frame -> frame.from().equals(device.address()))
+                        .flatMap(frame -> frame.messages().stream())
+                        .filter(Message.Hello.class::isInstance)
+                        .map(hello -> ((Message.Hello) hello).storeId())
+                        .distinct())
+                .hasSize(2);
+        assertThat(Lab.knows(device, "cars", "after")).isTrue();
     }
 
     private void tooManyNeeds() {

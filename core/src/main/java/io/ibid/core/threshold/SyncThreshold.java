@@ -158,7 +158,7 @@ public enum SyncThreshold implements Threshold {
     /** Staged entries that one batch removes from the scratch storage. */
     STAGING_REMOVALS(Range.tunable(10_000, 8, 16)),
     /** The longest base delay for which a receiver waits for a change that it knows only by a digest. */
-    LAZY_WAIT_MS(Range.tunable(800, 200, 300)),
+    LAZY_WAIT_MS(Range.tunable(800, 100, 300)),
     /** Digests in a row that no other peer follows up before a link becomes eager again. */
     LAZY_MISSES(Range.limit(2)),
     /** The longest time for which a link stays eager after it was needed. */

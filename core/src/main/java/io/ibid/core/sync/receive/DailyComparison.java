@@ -9,8 +9,8 @@ import java.util.List;
  * whatever it came from: a mistake, a damaged disk, or a change that passed somebody who did not subscribe to it. Loop only.
  */
 final class DailyComparison {
-    /** So that not all who began together compare together. */
-    private static final long SPREAD_MS = 3_600_000;
+    /** The jitter is this fraction of the interval, so that peers that started together do not compare together. */
+    private static final int INTERVAL_PER_JITTER = 24;
 
     /** One that is overdue lets the session catch up first. */
     private static final long WAIT_MS_MIN = 10_000;
@@ -34,12 +34,14 @@ final class DailyComparison {
         }
         long comparedMs = tokens.comparedMs();
         long nowMs = host.env().clock().wallMs();
+        long intervalMs = SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value();
+        long jitterMs = intervalMs / INTERVAL_PER_JITTER;
         // With nothing complete yet, or a clock that was set back, a day from now.
         long dueMs = (comparedMs > nowMs ? nowMs : comparedMs)
-                + SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value()
-                - SPREAD_MS
-                + host.env().randomness().below(2 * SPREAD_MS);
-        nextMs = host.env().clock().monotonicMs() + Math.max(WAIT_MS_MIN, dueMs - nowMs);
+                + intervalMs
+                - jitterMs
+                + host.env().randomness().below(2 * jitterMs);
+        nextMs = host.env().clock().monotonicMs() + Math.max(Math.min(WAIT_MS_MIN, intervalMs), dueMs - nowMs);
     }
 
     /** Makes the next comparison due now. */
