@@ -9,6 +9,7 @@ import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.DittoLogLevel;
 import io.ibid.DittoLogger;
 import io.ibid.DittoQueryResult;
 import io.ibid.peer.runtime.HttpListener;
@@ -128,6 +129,35 @@ class ServerModeTest {
             ditto.getSync().start();
             eventually(() -> ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
             assertThat(told).noneMatch(line -> line.contains("cannot connect"));
+        }
+    }
+
+    @Test
+    void an_app_that_ignores_a_refused_login_is_warned_once_with_the_reason() throws Exception {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("other")
+                .serverConnect("http://127.0.0.1:" + http.port())
+                .persistenceDirectory(directory.resolve("other"))
+                .build())) {
+            DittoLogger.setCustomLogCallback((level, message) -> {
+                if (level == DittoLogLevel.WARNING && message.contains("no database")) {
+                    warnings.add(message);
+                }
+            });
+            ditto.getAuth()
+                    .setExpirationHandler((it, left) -> it.getAuth()
+                            .login(TOKEN, DittoAuthenticationProvider.development())
+                            .thenRun(() -> {}));
+            ditto.getSync().start();
+            eventually(() -> !warnings.isEmpty());
+            await(ditto.getAuth().login(TOKEN, DittoAuthenticationProvider.development()));
+            Thread.sleep(300);
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .contains("no database \"other\"; it serves \"shop\" (set with --database)");
+        } finally {
+            DittoLogger.unsetCustomLogCallback();
         }
     }
 
