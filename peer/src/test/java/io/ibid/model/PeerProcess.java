@@ -1,0 +1,154 @@
+package io.ibid.model;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The test's handle on an {@link App} in another JVM. The folder and the log outlive the process. */
+final class PeerProcess implements AutoCloseable {
+    /** How long the test waits for anything. Only a standstill takes that long, even on a busy machine. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** A request without an answer. */
+    interface Command extends Serializable {
+        void perform(App app) throws Exception;
+    }
+
+    private final String name;
+    private final Path folder;
+    private final Path log;
+    private final int heapMib;
+    private Process process;
+    private ObjectOutputStream requests;
+    private ObjectInputStream answers;
+
+    PeerProcess(String name, Path parent, int heapMib) {
+        this.name = name;
+        this.folder = parent.resolve(name);
+        this.log = parent.resolve(name + ".log");
+        this.heapMib = Integer.getInteger("ibid.model.heap", heapMib);
+    }
+
+    void launch() {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.startsWith("--")) // permissions for native code, which differ between JDKs
+                .forEach(command::add);
+        command.addAll(List.of("-ea", "-Xmx" + heapMib + "m", "-XX:+ExitOnOutOfMemoryError"));
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr"));
+        command.addAll(List.of("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof"));
+        command.add("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"));
+        command.addAll(List.of("-cp", classPath(), App.class.getName()));
+        try {
+            process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
+            requests = new ObjectOutputStream(process.getOutputStream());
+            answers = new ObjectInputStream(process.getInputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot launch " + name, e);
+        }
+    }
+
+    private static String classPath() {
+        String own = System.getProperty("java.class.path");
+        String otherVersion = System.getProperty("ibid.model.jars");
+        return otherVersion == null ? own : otherVersion + File.pathSeparator + own;
+    }
+
+    void tell(Command command) {
+        ask(app -> {
+            command.perform(app);
+            return true;
+        });
+    }
+
+    <T> T ask(App.Request<T> request) {
+        return askAndKillAfter(PATIENCE, request)
+                .orElseThrow(() ->
+                        new AssertionError(name + " died, or did not answer within " + PATIENCE.toSeconds() + " s"));
+    }
+
+    /** Sends SIGKILL if the request takes longer than {@code delay}. Empty if the process died before it answered. */
+    @SuppressWarnings("unchecked") // the answer is what the request returned
+    <T> Optional<T> askAndKillAfter(Duration delay, App.Request<T> request) {
+        CompletableFuture<Void> timer = new CompletableFuture<>();
+        CompletableFuture<Void> killing = timer.completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRun(process::destroyForcibly);
+        try {
+            requests.writeObject(request);
+            requests.reset();
+            requests.flush();
+            return Optional.of((T) answers.readObject());
+        } catch (IOException brokenPipe) {
+            return Optional.empty();
+        } catch (ClassNotFoundException e) {
+            throw new AssertionError(e);
+        } finally {
+            if (!timer.cancel(false)) {
+                killing.join();
+            }
+        }
+    }
+
+    App.Answer execute(Statement statement) {
+        return ask(app -> app.execute(List.of(statement)).getFirst());
+    }
+
+    /** Executes a statement that must succeed. */
+    Outcome require(Statement statement) {
+        Outcome outcome = execute(statement).outcome();
+        if (outcome instanceof Outcome.Refused) {
+            throw new AssertionError(statement + " at " + name + ": " + outcome);
+        }
+        return outcome;
+    }
+
+    List<Map<String, Object>> select(String query) {
+        return ((Outcome.Rows) require(new Statement(query))).rows();
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    /** What all processes of this peer wrote to stderr. */
+    List<String> log() {
+        try {
+            return Files.exists(log) ? Files.readAllLines(log) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sends SIGKILL and waits for the end. */
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        if (process != null) {
+            kill();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
