@@ -7,12 +7,14 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import java.util.List;
@@ -20,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link Rebuild} that copies documents and evictions, and derives the entries that follow from them. One use. */
+/** The part of a {@link Rebuild} that copies documents, evictions and retained copies, and derives the entries that follow from them. One use. */
 final class DocumentRebuild {
     private final DamagedTables source;
     /** The metadata of the new store. */
@@ -30,6 +32,7 @@ final class DocumentRebuild {
     private final Check check;
     private final DocumentCheck documents;
     private final SortedMap<Integer, Metadata.Count> counts = new TreeMap<>();
+    private final SortedMap<Integer, Size> retainedSizes = new TreeMap<>();
     private long evictions;
 
     DocumentRebuild(DamagedTables source, Image image, BatchedWrites writes) {
@@ -44,27 +47,57 @@ final class DocumentRebuild {
     long run() {
         source.forEach(new byte[] {Keys.DOCUMENTS}, this::document);
         source.forEach(new byte[] {Keys.EVICTED}, this::eviction);
+        source.forEach(RetainedKeys.prefix(RetainedKeys.COPY), this::retained);
+        retainedSizes.forEach((collection, size) -> writes.batch().put(RetainedKeys.size(collection), size.encode()));
         counts.forEach((collection, count) -> writes.batch().put(Keys.meta(Keys.COUNT, collection), count.encode()));
         writes.batch().put(Keys.meta(Keys.EVICTIONS), Metadata.number(evictions));
         return counts.values().stream().mapToLong(Metadata.Count::existing).sum();
     }
 
     private void document(byte[] key, byte[] value) {
-        ByteReader in = Keys.reader(key);
-        int collection = in.varint(Integer.MAX_VALUE);
-        DocumentId id = DocumentId.readOrderedKey(in);
-        in.expectEnd();
-        if (isEvicted(collection, id)) {
+        Owner owner = owner(Keys.reader(key));
+        if (isEvicted(owner.collection, owner.key.id())) {
             return; // the removal of its record was lost
         }
-        DocumentKey document = new DocumentKey(name(collection), id);
-        String problem = problemOf(key, value);
-        if (problem == null) {
-            keep(collection, Record.read(image.names(), image.ablation(), key, document, value), value);
-        } else {
-            source.report().loss("dropped the document " + describe(document) + ": " + problem);
-            rescue(collection, key, document, value);
+        Record record = sound(owner, key, value, "the document ");
+        if (record != null) {
+            keep(owner.collection, record, value);
         }
+    }
+
+    /** An evicted document with changes that no remote peer has yet. */
+    private void retained(byte[] key, byte[] value) {
+        Owner owner = owner(Keys.reader(key).skip(1));
+        Record copy = sound(owner, key, value, "the unsynced changes of the evicted document ");
+        if (copy != null) {
+            Batch batch = writes.batch();
+            batch.put(key, value);
+            batch.put(RetainedKeys.order(copy.commit(), owner.collection, copy.id()), new byte[0]);
+            References.write(
+                    batch, content -> RetainedKeys.reference(content, owner.collection, copy.id()), null, copy);
+            retainedSizes.merge(owner.collection, Size.of(copy), Size::plus);
+        }
+    }
+
+    /** The document that an entry belongs to; the name of its collection may be lost. */
+    private record Owner(int collection, DocumentKey key) {}
+
+    private Owner owner(ByteReader key) {
+        int collection = key.varint(Integer.MAX_VALUE);
+        DocumentId id = DocumentId.readOrderedKey(key);
+        key.expectEnd();
+        return new Owner(collection, new DocumentKey(name(collection), id));
+    }
+
+    /** The record if it passes the check. Otherwise reports it as dropped, rescues its fields, and returns null. */
+    private @Nullable Record sound(Owner owner, byte[] key, byte[] value, String what) {
+        String problem = problemOf(Keys.document(owner.collection, owner.key.id()), value);
+        if (problem == null) {
+            return Record.read(image.names(), image.ablation(), key, owner.key, value);
+        }
+        source.report().loss("dropped " + what + describe(owner.key) + ": " + problem);
+        rescue(owner.collection, key, owner.key, value);
+        return null;
     }
 
     /** Why a record cannot be kept; null when it can. */

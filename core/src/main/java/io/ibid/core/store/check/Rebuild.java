@@ -15,6 +15,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import java.util.Arrays;
@@ -36,6 +37,7 @@ public final class Rebuild {
             Keys.DOCUMENTS,
             Keys.EVICTED,
             Keys.PARTS,
+            RetainedKeys.TABLE,
             Keys.CHAIN,
             Keys.CHANGES,
             Keys.META,
@@ -95,14 +97,18 @@ public final class Rebuild {
 
     /** Tells newer values of a key from older ones: the commit of a record, of an eviction or of the head; else 0. */
     public static long version(byte[] key, byte[] value) {
-        int at = key.length > 0 && key[0] == Keys.DOCUMENTS ? 1 : 0;
-        boolean hasCommit =
-                at == 1 || (key.length > 0 && key[0] == Keys.EVICTED) || Arrays.equals(key, Keys.meta(Keys.HEAD));
+        boolean isRecord = begins(key, Keys.DOCUMENTS) || begins(key, RetainedKeys.TABLE, RetainedKeys.COPY);
+        boolean hasCommit = isRecord || begins(key, Keys.EVICTED) || begins(key, Keys.META, Keys.HEAD);
+        int at = isRecord ? 1 : 0; // behind the flags
         try {
             return hasCommit && at < value.length ? new ByteReader(value, at, value.length).varint() : 0;
         } catch (IbidException unreadable) { // the rebuild reports it
             return 0;
         }
+    }
+
+    private static boolean begins(byte[] key, byte... prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     private static void finishParts(Storage damaged) {
@@ -145,7 +151,7 @@ public final class Rebuild {
         source.forEach(Keys.meta(Keys.HEAD), (key, value) -> head[0] = Metadata.Head.decode(new ByteReader(value)));
         long[] newest = {head[0].commit()};
         if (!isComplete || newest[0] == 0) {
-            for (byte table : List.of(Keys.DOCUMENTS, Keys.EVICTED)) {
+            for (byte table : List.of(Keys.DOCUMENTS, Keys.EVICTED, RetainedKeys.TABLE)) {
                 source.forEach(
                         new byte[] {table}, (key, value) -> newest[0] = Math.max(newest[0], version(key, value)));
             }
@@ -197,7 +203,7 @@ public final class Rebuild {
         for (byte table : Keys.TABLES) {
             if (!NOT_COPIED.contains(table)) {
                 source.forEach(new byte[] {table}, (key, value) -> {
-                    if (!isReference(key)) {
+                    if (!begins(key, Keys.ATTACHMENTS, Keys.REFERENCE)) {
                         writes.batch().put(key, value);
                     }
                 });
@@ -208,10 +214,6 @@ public final class Rebuild {
                 writes.batch().put(key, value);
             }
         });
-    }
-
-    private static boolean isReference(byte[] key) {
-        return key.length > 1 && key[0] == Keys.ATTACHMENTS && key[1] == Keys.REFERENCE;
     }
 
     /** The entries that were copied unread. Dropping one can leave others without their neighbour, hence the rounds. */

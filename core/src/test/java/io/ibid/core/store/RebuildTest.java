@@ -1,0 +1,144 @@
+package io.ibid.core.store;
+
+import static io.ibid.core.store.TestStore.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.check.Check;
+import io.ibid.core.store.check.Rebuild;
+import io.ibid.core.store.check.SalvageReport;
+import io.ibid.core.store.decision.DeliveryStatus;
+import io.ibid.core.store.decision.HintFields;
+import io.ibid.core.store.decision.Retention;
+import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A rebuild derives what the store itself would have written, and makes a sound store of any remains. */
+class RebuildTest {
+    private final TestStore store = new TestStore(1);
+    private final List<String> losses = new ArrayList<>();
+
+    @BeforeEach
+    void fill() {
+        DeliveryStatus nothingDelivered = new DeliveryStatus() {
+            @Override
+            public boolean isExpected(String collection) {
+                return true;
+            }
+
+            @Override
+            public boolean isSettled(Record record, long commit) {
+                return false;
+            }
+
+            @Override
+            public boolean endsAt(StoreId remote, String collection) {
+                return true;
+            }
+        };
+        store.settings = new WriteSettings(
+                ReadSettings.SHOWN, 1 << 20, 1 << 20, HintFields.NONE, new Retention(100, nothingDelivered));
+        store.createIndex("by_a", true, "a");
+        store.work(5, 100);
+        String image = "{\"id\":\"" + AttachmentId.ofContent(new byte[32], 1) + "\",\"len\":1,\"metadata\":{}}";
+        for (String id : List.of("kept", "deleted", "evicted", "back")) {
+            store.upsert("{\"_id\":\"" + id + "\",\"a\":1,\"image\":" + image + "}");
+        }
+        store.delete("deleted");
+        store.evict("evicted");
+        store.evict("back");
+        store.upsert("{\"_id\":\"back\",\"a\":2}");
+        for (int i = 0; i < CommitChain.BLOCK; i++) {
+            store.upsert("{\"_id\":\"busy\",\"a\":" + i + "}");
+        }
+    }
+
+    private MemoryStorage rebuild(MemoryStorage damaged, boolean isComplete) {
+        MemoryStorage target = new MemoryStorage();
+        Rebuild.run(damaged, isComplete, target, TestStore.identity(1), TestStore.randomness(2), new SalvageReport() {
+            @Override
+            public void loss(String sentence) {
+                losses.add(sentence);
+            }
+
+            @Override
+            public void rescued(int collectionNumber, String collection, Value.Struct document) {
+                assertThat(losses.getLast()).startsWith("dropped the");
+            }
+        });
+        try (Snapshot snapshot = target.snapshot()) {
+            assertThat(Check.run(snapshot)).isEmpty();
+            assertThat(Metadata.identity(snapshot).storeId()).isNotEqualTo(store.store.storeId());
+        }
+        return target;
+    }
+
+    private static List<String> entries(MemoryStorage storage, byte table) {
+        List<String> entries = new ArrayList<>();
+        try (Snapshot snapshot = storage.snapshot();
+                Cursor cursor = snapshot.scan(new byte[] {table}, new byte[] {(byte) (table + 1)}, false)) {
+            while (cursor.next()) {
+                entries.add(HexFormat.of().formatHex(cursor.key()) + "="
+                        + HexFormat.of().formatHex(cursor.value()));
+            }
+        }
+        return entries;
+    }
+
+    @Test
+    void the_tables_of_a_sound_store_come_out_as_they_were() {
+        MemoryStorage rebuilt = rebuild(store.storage.fork(), true);
+        assertThat(losses).isEmpty();
+        for (byte table : List.of(
+                Keys.ATTACHMENTS,
+                Keys.DOCUMENTS,
+                RetainedKeys.TABLE,
+                Keys.CHANGES,
+                Keys.TOMBSTONES,
+                Keys.INDEX_ENTRIES)) {
+            assertThat(entries(rebuilt, table))
+                    .as("table %s", (char) table)
+                    .isNotEmpty()
+                    .isEqualTo(entries(store.storage, table));
+        }
+    }
+
+    @Test
+    void whichever_entries_are_lost_or_cut_short_the_result_is_sound() {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            Batch remains = new Batch();
+            try (Snapshot snapshot = store.storage.snapshot();
+                    Cursor cursor = snapshot.scan(new byte[0], null, false)) {
+                while (cursor.next()) {
+                    byte[] value = cursor.value();
+                    int fate = random.nextInt(10);
+                    if (fate > 0) {
+                        remains.put(cursor.key(), fate == 1 ? Arrays.copyOf(value, value.length / 2) : value);
+                    }
+                }
+            }
+            MemoryStorage damaged = new MemoryStorage();
+            damaged.write(remains);
+            rebuild(damaged, false);
+        }
+    }
+}
