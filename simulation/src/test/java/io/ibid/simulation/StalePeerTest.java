@@ -7,12 +7,14 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device returns with a copy of a document whose tombstone the others have purged. */
@@ -78,6 +80,28 @@ class StalePeerTest extends SessionScene {
                 lab.run(10_000);
                 assertRepaired(server, device);
             }
+        }
+    }
+
+    /** The server's changes are too many to name, or the documents too many to compare, or the stale ones fill several pages. */
+    @ParameterizedTest
+    @CsvSource({
+        "RECONCILIATION_WANTED, 0",
+        "RECONCILED_DOCUMENTS, 1",
+        "RECONCILED_DOCUMENTS, 3",
+        "OFFERED_PAGE_DOCUMENTS, 1"
+    })
+    void the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(SyncThreshold limit, long value) {
+        try (Tuning.Scope scope = Tuning.production().with(limit, value).install()) {
+            leaveForFortyDays(false);
+            lab.write(server, t -> {
+                Lab.insert(t, "cars", "more1", "color", "black");
+                Lab.insert(t, "cars", "more2", "color", "black");
+            });
+            lab.start(device, List.of(server), CARS);
+            lab.run(10_000);
+
+            assertRepaired(server, device);
         }
     }
 

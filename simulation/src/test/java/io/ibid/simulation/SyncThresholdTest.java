@@ -12,6 +12,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -57,6 +58,8 @@ class SyncThresholdTest extends SessionScene {
                         .with(SyncThreshold.PENALIZED_PEERS, 1),
                 this::penalties);
         under(production.with(SyncThreshold.LIST_ITEMS, 16), () -> backfillInterruptedAfterNeeds(3));
+        under(production.with(SyncThreshold.INTERRUPTED_BACKFILL_MS, 1_000), this::interruptedBackfillExpires);
+        under(production.with(SyncThreshold.LAZY_WAIT_MS, 300), this::eagerLinkIsLate);
         under(production, this::serverLeavesDuringProgressiveSync);
         under(production, this::twoProofsOfOneRestore);
         under(production, this::rangeThatTheReceiverLacks);
@@ -93,6 +96,10 @@ class SyncThresholdTest extends SessionScene {
         new StagingTest().a_partner_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();
         new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);
         new SetAsideTest().a_small_record_that_is_huge_on_the_wire_stops_only_itself(9_000);
+        new DocumentBoundsTest().a_peer_of_an_earlier_release_is_sent_no_entry_that_it_would_reject();
+        new StalePeerTest()
+                .the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(
+                        SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);
         new MassEvictionTest().a_sender_that_is_told_of_too_many_reconnects_once();
     }
 
@@ -318,6 +325,45 @@ class SyncThresholdTest extends SessionScene {
                         .distinct())
                 .hasSize(2);
         assertThat(Lab.knows(device, "cars", "after")).isTrue();
+    }
+
+    private void interruptedBackfillExpires() {
+        lab = Lab.slow(20_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        insertCars(server, 300);
+        lab.start(device, List.of(server), CARS);
+        lab.run(2_000);
+        server.die(false);
+        lab.run(5_000);
+        lab.sent.clear();
+        lab.start(server, List.of());
+        lab.run(20_000);
+
+        assertThat(lab.sent.stream().flatMap(frame -> frame.messages().stream()))
+                .noneMatch(message -> message instanceof Message.Resume resume
+                        && !resume.unfinished().isEmpty());
+        assertThat(Lab.knows(device, "cars", "id-100000")).isTrue();
+    }
+
+    /** Over links that are at times half a second late, digests overtake their changes, and receivers learn to wait longer. */
+    private void eagerLinkIsLate() {
+        lab = Lab.distant();
+        List<SimulatedPeer> mesh = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            List<SimulatedPeer> earlier = List.copyOf(mesh);
+            mesh.add(lab.peer(false));
+            lab.start(mesh.getLast(), earlier, CARS);
+        }
+        for (int i = 0; i < 300; i++) {
+            String id = "c" + i;
+            lab.write(mesh.get(i % 5), t -> Lab.insert(t, "cars", id, "color", "red"));
+            lab.run(300);
+        }
+        lab.run(10_000);
+
+        assertThat(mesh).allMatch(peer -> IntStream.range(0, 300).allMatch(i -> Lab.knows(peer, "cars", "c" + i)));
     }
 
     private void tooManyNeeds() {

@@ -174,8 +174,8 @@ public enum SyncThreshold implements Threshold {
     RECONCILIATION_ROUNDS(Range.tunable(32, 1, 3)),
     /** Differing documents that a receiver asks for by name; a sender allows a fifth more. */
     RECONCILIATION_WANTED(Range.tunable(50_000, 1, 8)),
-    /** Documents that only the receiver has and offers to a sender that may have purged their tombstones. */
-    RECONCILIATION_OFFERED(Range.limit(100_000)),
+    /** Documents that are offered in one batch to a sender that may have purged their tombstones. */
+    OFFERED_PAGE_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /** Documents of one range that are listed instead of split. */
     RECONCILIATION_LISTED_ITEMS(Range.tunable(1_000, 8, 12)),
     /** Ranges and documents after which a message sums up the rest. */

@@ -68,7 +68,8 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return items;
     }
 
-    private boolean selects(Record record) {
+    /** Whether the query selects this document of one of the collections. */
+    public boolean selects(Record record) {
         return query == null || selects(query, record);
     }
 

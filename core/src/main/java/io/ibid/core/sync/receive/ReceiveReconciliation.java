@@ -3,12 +3,12 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.direction.Selection;
 import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.reconcile.Fingerprint;
+import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
@@ -234,8 +234,13 @@ final class ReceiveReconciliation {
     }
 
     private void open(Run begun) {
-        Fingerprint own = begun.items == null ? Fingerprint.EMPTY : begun.items.fingerprint();
-        if (begun.items != null && begun.copies != null) {
+        ItemSet.Builder items = begun.items;
+        if (items == null) {
+            giveUp(begun, new Reconciling.Open(Fingerprint.EMPTY));
+            return;
+        }
+        Fingerprint own = items.fingerprint();
+        if (begun.copies != null) {
             // Documents can be named only after the fingerprints have differed.
             own = new Fingerprint(own.count() + 1, own.high(), own.low() + 1);
         }
@@ -258,7 +263,10 @@ final class ReceiveReconciliation {
         }
         switch (message.step()) {
             case Reconciling.Equal equal -> end();
-            case Reconciling.Declined declined -> end();
+            case Reconciling.Declined declined -> {
+                offerAll(now, () -> {});
+                end();
+            }
             case Reconciling.Ranges(List<Range> ranges) -> answer(now, ranges);
             case Reconciling.Open open -> throw new AssertionError(open);
             case Reconciling.Want want -> throw new AssertionError(want);
@@ -315,31 +323,56 @@ final class ReceiveReconciliation {
         boolean namesAll = isExhaustive
                 && !SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
                         reconciliation.wanted().size() + departed.size());
-        boolean asksForAll = !namesAll && !compared.contains(now.query);
-        TreeMap<Long, VersionVector> vectors = asksForAll ? new TreeMap<>() : toName(reconciliation.wanted(), departed);
-        boolean offersSurplus = offersSurplus(now.query, now.selection);
-        List<DocumentKey> offered = new ArrayList<>();
+        if (!namesAll && !compared.contains(now.query)) {
+            giveUp(now, new Reconciling.Plain());
+            return;
+        }
+        TreeMap<Long, VersionVector> vectors = toName(reconciliation.wanted(), departed);
         Published published = host.published();
         walk(
                 now,
                 published,
-                () -> now.selection.forEach(published, key.hash(), (record, hash) -> {
-                    vectors.computeIfPresent(hash, (same, none) -> record.vv());
-                    if (offersSurplus
-                            && surplus.contains(hash)
-                            && !SyncThreshold.RECONCILIATION_OFFERED.isReachedBy(offered.size())) {
-                        offered.add(record.key());
-                    }
-                }),
-                () -> {
-                    session.offer(offered);
-                    if (asksForAll) {
-                        say(now, new Reconciling.Plain());
-                        end();
-                    } else {
-                        nameWithCopies(now, vectors);
-                    }
-                });
+                () -> now.selection.forEach(
+                        published,
+                        key.hash(),
+                        (record, hash) -> vectors.computeIfPresent(hash, (same, none) -> record.vv())),
+                () -> offerSome(now, surplus, whileRunning(now, () -> nameWithCopies(now, vectors))));
+    }
+
+    /** Ends the comparison with a step that asks for everything. */
+    private void giveUp(Run now, Reconciling step) {
+        offerAll(now, whileRunning(now, () -> {
+            say(now, step);
+            end();
+        }));
+    }
+
+    /** Without a finished comparison, any document here may be one that the sender has purged. */
+    private void offerAll(Run now, Runnable then) {
+        if (offersSurplus(now.query, now.selection) && !compared.contains(now.query)) {
+            new SurplusOffer(host, session, now.selection, now.selection::selects, then).offerNextPage();
+        } else {
+            then.run();
+        }
+    }
+
+    private void offerSome(Run now, SortedSet<Long> surplus, Runnable then) {
+        if (offersSurplus(now.query, now.selection) && !surplus.isEmpty()) {
+            ItemHash hash = key.hash();
+            new SurplusOffer(host, session, now.selection, record -> surplus.contains(hash.hash(record.key())), then)
+                    .offerNextPage();
+        } else {
+            then.run();
+        }
+    }
+
+    /** The query may be cancelled while its documents are offered. */
+    private Runnable whileRunning(Run now, Runnable step) {
+        return () -> {
+            if (run == now) {
+                step.run();
+            }
+        };
     }
 
     private void nameWithCopies(Run now, TreeMap<Long, VersionVector> vectors) {
