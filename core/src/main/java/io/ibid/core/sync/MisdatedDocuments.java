@@ -13,7 +13,7 @@ import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -37,20 +37,20 @@ final class MisdatedDocuments {
     private final Supplier<Published> published;
     private final Writer writer;
     private final Degradations degradations;
-    private final Predicate<DocumentKey> isUnshared;
+    private final BiPredicate<DocumentKey, Long> isUnshared;
 
     /** Only documents that are set aside, which bounds it. */
     private final SortedMap<DocumentKey, Times> refused = new TreeMap<>();
 
     private boolean isScheduled;
 
-    /** @param isUnshared whether no remote peer can have the changes of the document that were refused */
+    /** @param isUnshared whether no remote peer can have the refused changes of a document, given its greatest time */
     MisdatedDocuments(
             Env env,
             Supplier<Published> published,
             Writer writer,
             Degradations degradations,
-            Predicate<DocumentKey> isUnshared) {
+            BiPredicate<DocumentKey, Long> isUnshared) {
         this.env = env;
         this.published = published;
         this.writer = writer;
@@ -86,7 +86,7 @@ final class MisdatedDocuments {
         SortedMap<DocumentKey, Long> due = new TreeMap<>();
         refused.keySet().removeIf(key -> !degradations.isAwaited(key));
         refused.forEach((key, times) -> {
-            if (HybridClock.isFarAhead(times.hlc, nowMs) && isUnshared.test(key)) {
+            if (HybridClock.isFarAhead(times.hlc, nowMs) && isUnshared.test(key, times.hlc)) {
                 due.put(key, times.heldHlc);
             }
         });

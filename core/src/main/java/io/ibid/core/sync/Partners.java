@@ -1,5 +1,6 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -23,6 +24,7 @@ import io.ibid.core.sync.supply.SupplySide;
 import io.ibid.core.sync.supply.Waiting;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -76,6 +78,9 @@ final class Partners {
         long anchored;
 
         SetAside setAside = SetAside.NONE;
+
+        /** Its wall clock minus our monotonic clock, as of its last HELLO. */
+        long clockOffsetMs = Long.MIN_VALUE;
 
         /** The number of our last REFUSED to it. */
         long lastReport;
@@ -142,7 +147,7 @@ final class Partners {
     }
 
     /** The row may be older than the documents: some of those that it lists may have been evicted since. */
-    private static SetAside restore(Acknowledgement row, Published opened) {
+    private SetAside restore(Acknowledgement row, Published opened) {
         SetAside saved;
         try {
             saved = SetAside.decode(row.setAside(), row.commit());
@@ -152,6 +157,13 @@ final class Partners {
                     PeerKey.of(row.peerKey()),
                     e.getMessage());
             return SetAside.NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
+        }
+        if (SetAside.predatesRefusals(row.setAside())) {
+            saved = saved.withClock(row.lastMetMs());
+            if (HybridClock.isFarAhead(opened.image().head().hlc(), env.clock().wallMs())) {
+                // The version that wrote the row took its misdated changes for synced.
+                saved = saved.withOutgoing(saved.outgoing().withUnlisted(0));
+            }
         }
         return saved.withOutgoing(
                 saved.outgoing().without(gone(saved.outgoing().documents().keySet(), opened)));
@@ -231,6 +243,12 @@ final class Partners {
             }
 
             @Override
+            public void clockShows(long wallMs) {
+                known.clockOffsetMs = wallMs - env.clock().monotonicMs();
+                touched(known);
+            }
+
+            @Override
             public void refusedAsMisdated(List<Message.Refusal> refusals) {
                 misdated.refused(refusals);
             }
@@ -270,16 +288,16 @@ final class Partners {
 
     /**
      * Whether no remote peer can have the changes of a document that were refused for their timestamps: each peer has refused them too,
-     * or has been away since before they were written.
+     * has had a clock by which it must refuse them, or has been away since before they were written.
      */
-    private boolean isUnshared(DocumentKey key) {
+    private boolean isUnshared(DocumentKey key, long hlc) {
         long unchangedUpTo = Long.MAX_VALUE;
         List<Known> others = new ArrayList<>();
         for (Known known : byKey.values()) {
             SetAsideList.Entry entry = known.setAside.outgoing().documents().get(key);
             if (entry != null && entry.reason() == SetAsideReason.CLOCK) {
                 unchangedUpTo = Math.min(unchangedUpTo, entry.mark());
-            } else {
+            } else if (HybridClock.milliseconds(hlc) <= known.setAside.clockMs() + HybridClock.HARD_BOUND_MS) {
                 others.add(known);
             }
         }
@@ -317,6 +335,17 @@ final class Partners {
     }
 
     // ---- what may be forgotten
+
+    /** Whether the wall clock is so far ahead of all that remote peers have shown that it is probably wrong. */
+    boolean doubtsClock() {
+        long shownMs = byKey.values().stream()
+                .mapToLong(known -> known.setAside.clockMs())
+                .max()
+                .orElse(0);
+        return shownMs > 0
+                && StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.isExceededBy(
+                        env.clock().wallMs() - shownMs);
+    }
 
     /** What {@link #serverHas} says, but the greatest number where no server was ever met: then nothing waits for one. */
     long anchor() {
@@ -366,6 +395,7 @@ final class Partners {
     }
 
     private void touched(Known known) {
+        known.setAside = known.setAside.withClock(env.clock().monotonicMs() + known.clockOffsetMs);
         known.lastMetMs = env.clock().wallMs();
         known.isUnsaved = true;
         if (!saveScheduled) {
@@ -386,10 +416,17 @@ final class Partners {
         input.get().sessions().stream()
                 .filter(session -> session.receive() != null)
                 .forEach(session -> touched(of(session.greeted())));
-        long endMs = env.clock().wallMs() - keptMs;
+        long nowMs = env.clock().wallMs();
+        long endMs = nowMs - keptMs;
         List<SidePut> puts = new ArrayList<>();
         for (Known known : List.copyOf(byKey.values())) {
-            if (known.lastMetMs <= endMs) {
+            // Our clock may have been ahead or behind when the two last met.
+            if (known.lastMetMs > nowMs) {
+                known.lastMetMs = nowMs;
+                known.isUnsaved = true;
+            }
+            boolean isRecentByItsClock = known.setAside.clockMs() > endMs && known.setAside.clockMs() <= nowMs;
+            if (known.lastMetMs <= endMs && !isRecentByItsClock) {
                 byKey.remove(known.key);
                 puts.add(Acknowledgement.removal(known.key.bytes()));
                 puts.add(Acknowledgement.refusalReport(known.key.bytes(), 0));

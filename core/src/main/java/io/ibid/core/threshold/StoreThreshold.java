@@ -102,6 +102,8 @@ public enum StoreThreshold implements Threshold {
     CLOCK_ADOPTED_AHEAD_MS(Range.limit(5 * 60_000)),
     /** How far one of this store's own times may be ahead of the wall clock before it counts as the work of a wrong clock. */
     CLOCK_MISDATED_AHEAD_MS(Range.limit(10 * 60_000)),
+    /** How far the wall clock may be ahead of all that remote peers have shown before nothing expires by it. */
+    CLOCK_DOUBTED_AHEAD_MS(Range.limit(550 * 24 * 3_600_000L)),
     /** How much time a lease takes in advance. */
     CLOCK_LEASE_MS(Range.tunable(10_000, 1, 100)),
     /** Earlier epochs whose misdated events the store recognizes as its own. */

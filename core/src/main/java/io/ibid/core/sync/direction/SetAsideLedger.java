@@ -22,6 +22,9 @@ public interface SetAsideLedger {
 
     void setLastReport(long report);
 
+    /** The remote peer's wall clock shows this time now. */
+    void clockShows(long wallMs);
+
     /** The remote peer has refused these documents for their timestamps. */
     void refusedAsMisdated(List<Message.Refusal> refusals);
 }

@@ -3,6 +3,7 @@ package io.ibid.core.sync.partner;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.SetAsideCodec;
 import io.ibid.core.sync.wire.SetAsideReason;
@@ -21,23 +22,28 @@ import java.util.TreeMap;
  * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
  * @param incoming documents of the remote peer that we have refused or that it cannot send
  * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
+ * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds what it can have accepted; 0 if unknown
  */
-public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardReport) {
-    public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0);
+public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs) {
+    public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0, 0);
 
     /** Tells this layout from that of the first release, which begins with the length of a collection's name. */
     private static final int LAYOUT = 0;
 
     public SetAside withOutgoing(SetAsideList list) {
-        return new SetAside(list, incoming, heardReport);
+        return new SetAside(list, incoming, heardReport, clockMs);
     }
 
     public SetAside withIncoming(SetAsideList list) {
-        return new SetAside(outgoing, list, heardReport);
+        return new SetAside(outgoing, list, heardReport, clockMs);
     }
 
     public SetAside withHeardReport(long report) {
-        return new SetAside(outgoing, incoming, report);
+        return new SetAside(outgoing, incoming, report, clockMs);
+    }
+
+    public SetAside withClock(long shownMs) {
+        return new SetAside(outgoing, incoming, heardReport, Math.max(clockMs, shownMs));
     }
 
     /**
@@ -48,7 +54,7 @@ public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardR
         List<DocumentKey> evicted = new ArrayList<>();
         List<DocumentKey> arrived = new ArrayList<>();
         SortedMap<DocumentKey, SetAsideList.Entry> due = new TreeMap<>();
-        for (Touch touch : commit.touched()) {
+        for (Touch touch : commit.isLarge() ? listedIn(commit) : commit.touched()) {
             SetAsideList.Entry listed = incoming.documents().get(touch.key());
             if (touch.evicted()) {
                 if (outgoing.contains(touch.key())) {
@@ -60,14 +66,27 @@ public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardR
                 due.put(touch.key(), new SetAsideList.Entry(listed.reason(), 0));
             }
         }
-        return new SetAside(outgoing.without(evicted), incoming.without(arrived).with(due), heardReport);
+        return new SetAside(outgoing.without(evicted), incoming.without(arrived).with(due), heardReport, clockMs);
+    }
+
+    /** Looks the listed documents up, which is less work than reading all that a large commit has touched. */
+    private List<Touch> listedIn(Commit commit) {
+        List<Touch> touched = new ArrayList<>();
+        for (DocumentKey key :
+                (commit.evicts() ? outgoing : incoming).documents().keySet()) {
+            Record record = commit.after().record(key);
+            if (record == null || record.commit() == commit.id()) {
+                touched.add(new Touch(key, record == null));
+            }
+        }
+        return touched;
     }
 
     public byte[] encode() {
         ByteWriter out = new ByteWriter(16).u8(LAYOUT).varint(heardReport);
         outgoing.write(out);
         incoming.write(out);
-        return out.toByteArray();
+        return out.varint(clockMs).toByteArray();
     }
 
     /** Whether the bytes were written by a version that heard of no refusals. */
@@ -94,7 +113,7 @@ public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardR
         }
         in.u8();
         long heardReport = in.varint();
-        SetAside decoded = new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport);
+        SetAside decoded = new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport, in.varint());
         in.expectEnd();
         return decoded;
     }

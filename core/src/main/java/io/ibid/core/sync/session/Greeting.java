@@ -97,6 +97,7 @@ final class Greeting {
 
     /** Warns when the clock here and the partner's are far apart: what one of them writes now wins over what the other writes later. */
     void compareClocks(Message.Hello hello, Partner partner) {
+        host.setAside(partner).clockShows(HybridClock.milliseconds(hello.hlc()));
         long aheadMs =
                 HybridClock.milliseconds(hello.hlc()) - host.env().clock().wallMs();
         if (StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs))) {

@@ -38,6 +38,8 @@ final class OutgoingSetAside {
     /** Listed documents that are in flight again, each with its lane. */
     private final SortedMap<DocumentKey, Integer> inFlight = new TreeMap<>();
 
+    private final List<DocumentKey> passedOver = new ArrayList<>();
+
     /** The list as the remote peer knows it. */
     private SetAsideList announced = SetAsideList.EMPTY;
 
@@ -152,8 +154,18 @@ final class OutgoingSetAside {
     /** The document is gone here, or the remote peer may not have it. */
     void passedOver(DocumentKey key) {
         if (list().contains(key)) {
-            update(list().without(List.of(key)));
+            // Each update copies the list, so those of one run are cleared together.
+            if (passedOver.isEmpty()) {
+                host.env().timers().after(0, () -> session.event(this::clearPassedOver));
+            }
+            passedOver.add(key);
         }
+    }
+
+    private void clearPassedOver() {
+        update(list().without(passedOver));
+        passedOver.clear();
+        announce();
     }
 
     void cut(int lane) {
