@@ -12,6 +12,9 @@ import java.util.function.LongSupplier;
  * setting replaces the heap's share for working memory, and raises the share for results if it is larger. Any thread.
  */
 final class StatementMemory {
+    /** Every statement gets this much even when the budget is used up, so that large work elsewhere does not fail small writes. */
+    private static final long GUARANTEED_BYTES = 64 << 10;
+
     private final MemoryAccount work;
     private final MemoryAccount results;
     private final LongSupplier configuredBytes;
@@ -30,6 +33,10 @@ final class StatementMemory {
      */
     void reserve(long bytes, long heldBytes) {
         long configured = configuredBytes.getAsLong();
+        if (configured == 0 && heldBytes + bytes <= GUARANTEED_BYTES) {
+            work.reserve(bytes);
+            return;
+        }
         if (configured == 0 ? work.tryReserve(bytes) : reserveUpTo(work, bytes, configured)) {
             return;
         }
