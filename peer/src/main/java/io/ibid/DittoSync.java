@@ -72,6 +72,7 @@ public final class DittoSync {
 
     /** Goes over to the configuration that is in force now. */
     void transportConfigChanged() {
+        transports.configured();
         if (isActive()) {
             transports.change(auth == null ? null : auth.server());
         }

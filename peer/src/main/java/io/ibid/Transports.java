@@ -36,6 +36,20 @@ final class Transports {
         this.config = config;
         this.connect = connect;
         this.conditions = conditions;
+        if (connect instanceof DittoConfig.Connect.Server) {
+            database.expectRemotePeer(true);
+        }
+    }
+
+    /** The configuration has changed, whether or not sync is active. */
+    void configured() {
+        DittoTransportConfig now = config.get();
+        boolean hasServer = !now.getConnect().getWebsocketUrls().isEmpty();
+        if (hasServer
+                || !now.getConnect().getTcpServers().isEmpty()
+                || now.getListen().getTcp().isEnabled()) {
+            database.expectRemotePeer(hasServer);
+        }
     }
 
     /**

@@ -198,6 +198,11 @@ final class Claims {
         return !evicted.contains(key) && !scoped.contains(key.collection()) && isIn(wishes, key);
     }
 
+    /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
+    boolean isUnhindered(DocumentKey key) {
+        return !scoped.contains(key.collection()) && !locked.contains(key) && !outlived.contains(key);
+    }
+
     private boolean isOvertaken(DocumentKey key) {
         return overtaken.stream().anyMatch(wish -> wish.collection().equals(key.collection()));
     }

@@ -114,6 +114,9 @@ final class Judgement {
             try (Published state = process.database().published()) {
                 tokensHold(peer, state);
                 indexes.settled(peer, state);
+                if (!plan.population().servers().get(peer.number())) {
+                    oracle.evictionsLostNothing(peer.number(), state, dialsServer(peer.number()));
+                }
                 if (plan.schedule() != null && plan.population().servers().contains(true)) {
                     oracle.isTrue(peer.number(), state);
                 }
@@ -135,6 +138,12 @@ final class Judgement {
                 }
             }
         }
+    }
+
+    private boolean dialsServer(int peer) {
+        return plan.population().dials().get(peer).stream()
+                .anyMatch(other ->
+                        plan.population().servers().get(other) && !plan.absent().contains(other));
     }
 
     private boolean isAllInOrder() {

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Oracle {
 
     private final Claims claims;
+    private final EvictedWrites evictedWrites;
     private final int watchedOneIn;
     private final List<Written> written = new ArrayList<>();
     private final TreeMap<DocumentKey, List<Written>> byDocument = new TreeMap<>();
@@ -53,6 +54,7 @@ final class Oracle {
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     Oracle(Claims claims, int watchedOneIn) {
         this.claims = claims;
+        this.evictedWrites = new EvictedWrites(claims);
         this.watchedOneIn = watchedOneIn;
     }
 
@@ -88,6 +90,7 @@ final class Oracle {
                 case Change.Evict evict -> {
                     claims.evicted(evict.key());
                     shown(peer).evicted.add(evict.key());
+                    evictedWrites.evicted(peer, evict.key());
                 }
                 case Change.Write write -> {
                     VersionVector before = knownToWriter(head, write);
@@ -171,6 +174,7 @@ final class Oracle {
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
             shown.note(touch.key(), commit.id(), vv);
+            evictedWrites.shown(peer, touch.key(), vv);
             if (record != null) {
                 equalVectorsMeanEqualStates(peer, touch.key(), record.document());
                 for (Written transaction : byDocument.getOrDefault(touch.key(), List.of())) {
@@ -239,7 +243,7 @@ final class Oracle {
                 key -> !shown.evicted.contains(key) && !claims.isOutlived(key) && !claims.isLocked(key),
                 "what it had shown before");
         shown.evicted.clear();
-        List<Written> fresh = seeAll(shown, state);
+        List<Written> fresh = seeAll(peer, state);
         for (Written transaction : List.copyOf(written)) {
             if (transaction.origin() == peer
                     && !shown.seen.get(transaction.id())
@@ -254,7 +258,8 @@ final class Oracle {
     void restored(int peer, Published state) {
         Shown before = shown(peer);
         shownByPeer.remove(peer);
-        seeAll(shown(peer), state);
+        evictedWrites.restored(peer);
+        seeAll(peer, state);
         // A document that went back is out of order from now on, like an evicted one.
         for (DocumentKey key : before.history.keySet()) {
             if (!before.at(key, Long.MAX_VALUE).equals(vv(state, key))) {
@@ -270,13 +275,15 @@ final class Oracle {
         }
     }
 
-    private List<Written> seeAll(Shown shown, Published state) {
+    private List<Written> seeAll(int peer, Published state) {
+        Shown shown = shown(peer);
         List<Written> fresh = new ArrayList<>();
         TreeSet<DocumentKey> keys = new TreeSet<>(byDocument.keySet());
         keys.addAll(shown.history.keySet()); // INITIAL documents belong to no transaction
         for (DocumentKey key : keys) {
             VersionVector vv = vv(state, key);
             shown.note(key, state.commitId(), vv);
+            evictedWrites.shown(peer, key, vv);
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 see(shown, transaction, key, vv, fresh);
             }
@@ -344,6 +351,11 @@ final class Oracle {
     }
 
     // ---- what all agree on in the end
+
+    /** See {@link EvictedWrites#requireKept}. */
+    void evictionsLostNothing(int device, Published state, boolean hasServer) {
+        evictedWrites.requireKept(device, state, hasServer, key -> byDocument.getOrDefault(key, List.of()));
+    }
 
     /** Between two neighbours: the receiver has everything of the supplier's that it is owed, and nothing older. */
     void caughtUp(int supplier, Published has, int receiver, Published gets) {

@@ -133,6 +133,7 @@ final class SimulatedPeer {
         started.database.sync().restrictTo(scopes);
         queries.forEach(query ->
                 started.database.sync().subscriptions().add(SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY)));
+        started.database.sync().deliveries().expectRemotePeer();
         started.database.sync().start();
         neighbours.forEach(started.database.sync()::connect);
         return started;

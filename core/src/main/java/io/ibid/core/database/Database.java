@@ -108,7 +108,7 @@ public final class Database implements Writer {
                 config.access(),
                 () -> settings().options(),
                 config.ablation());
-        this.settings = StatementSettings.of(parameters.current(), sync.hintFields());
+        this.settings = StatementSettings.of(parameters.current(), sync);
         this.observed = settings.reading();
         this.requests = new Requests(
                 config.identity().databaseId(),
@@ -220,7 +220,7 @@ public final class Database implements Writer {
         StatementSettings known = settings;
         ParameterValues values = parameters.current();
         if (known.values() != values) {
-            known = StatementSettings.of(values, sync.hintFields());
+            known = StatementSettings.of(values, sync);
             settings = known;
         }
         return known;

@@ -3,10 +3,10 @@ package io.ibid.core.database;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
-import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 
@@ -20,7 +20,7 @@ import io.ibid.core.value.Value;
 public record StatementSettings(
         ParameterValues values, StatementOptions options, ReadSettings reading, WriteSettings writing) {
 
-    static StatementSettings of(ParameterValues values, HintFields hintFields) {
+    static StatementSettings of(ParameterValues values, SyncEngine sync) {
         boolean strict = values.get(Catalogue.DQL_STRICT_MODE);
         Value selectStrict = values.get(Catalogue.DQL_SELECT_STRICT_MODE);
         StatementOptions options = new StatementOptions(
@@ -36,8 +36,8 @@ public record StatementSettings(
                 reading,
                 values.get(Catalogue.DOCUMENT_SIZE_SOFT_LIMIT_BYTES),
                 values.get(Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES),
-                hintFields,
-                Retention.NONE);
+                sync.hintFields(),
+                new Retention(values.get(Catalogue.EVICT_UNSYNCED_DOCUMENTS_MAX), sync.deliveries()));
         return new StatementSettings(values, options, reading, writing);
     }
 

@@ -71,6 +71,9 @@ public final class Catalogue {
     public static final Parameter<Long> PEER_STATE_RETENTION_DAYS =
             added("peer_state_retention_days", new Whole(1, 36_500), Value.of(30), AT_ONCE);
 
+    public static final Parameter<Long> EVICT_UNSYNCED_DOCUMENTS_MAX =
+            whole("evict_unsynced_documents_max", 0, 100_000, AT_ONCE);
+
     // ---- system collections and observers
 
     public static final Parameter<Long> LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL =

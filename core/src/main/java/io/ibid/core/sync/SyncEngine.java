@@ -16,6 +16,7 @@ import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.direction.Deliveries;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
 import io.ibid.core.sync.direction.Scratch;
@@ -60,6 +61,7 @@ public final class SyncEngine {
     private final Partners partners;
     private final Degradations degradations;
     private final Downloads downloads;
+    private final Deliveries deliveries;
     private final Penalties penalties = new Penalties();
     private final Farewells farewells = new Farewells();
     private final List<Session> sessions = new ArrayList<>();
@@ -99,6 +101,7 @@ public final class SyncEngine {
         this.diallings = new Diallings(env, this::connected, host::changed);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
+            this.deliveries = new Deliveries(config.isServer(), env.clock(), writer, now);
             this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
             this.partners = new Partners(env, published, now, degradations, this::rowsInput, writer);
         }
@@ -143,6 +146,7 @@ public final class SyncEngine {
 
     /** Keeps a connection to this address from now on. */
     public void connect(String address) {
+        deliveries.expectRemotePeer();
         diallings.add(address);
     }
 
@@ -179,8 +183,14 @@ public final class SyncEngine {
     public void restrictTo(SyncScopes scopes) {
         if (!scopes.equals(access.scopes())) {
             access.restrictTo(scopes);
+            deliveries.restrictTo(scopes);
             List.copyOf(sessions).forEach(Session::filterChanged);
         }
+    }
+
+    /** Any thread. Where this store's changes have arrived. */
+    public Deliveries deliveries() {
+        return deliveries;
     }
 
     /** How long tombstones are kept. */
@@ -213,6 +223,7 @@ public final class SyncEngine {
     /** Forgets partners without a session for so many milliseconds. */
     public void forgetPartners(long keptMs) {
         partners.forget(keptMs, downloads.tokens());
+        deliveries.expire(keptMs);
     }
 
     /** Any thread. What tombstones must keep, so that deletions find their way. */
@@ -239,11 +250,15 @@ public final class SyncEngine {
     public List<SystemCollection> systemCollections() {
         List<SystemCollection> collections = new ArrayList<>(partners.systemCollections());
         collections.add(stated);
+        collections.add(new UnsyncedEvictions(published));
         collections.add(degradations);
         return collections;
     }
 
     private void wantedChanged() {
+        if (!subscriptions.wanted().isEmpty()) {
+            deliveries.expectRemotePeer();
+        }
         List.copyOf(sessions).forEach(Session::wantedChanged);
         partners.changed();
     }
@@ -302,6 +317,11 @@ public final class SyncEngine {
         }
 
         @Override
+        public Deliveries deliveries() {
+            return deliveries;
+        }
+
+        @Override
         public List<SubscriptionQuery> wantedOf(Partner partner) {
             return subscriptions.wantedOf(partner);
         }
@@ -319,6 +339,7 @@ public final class SyncEngine {
                 farewells.greeted(session);
                 diallings.greeted(session);
                 partners.met(partner);
+                deliveries.met(partner);
                 tombstones.met(partner);
             }
         }

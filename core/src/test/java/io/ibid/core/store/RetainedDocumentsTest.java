@@ -14,8 +14,10 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.ReleaseDecision;
@@ -27,6 +29,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
 import java.util.List;
 import java.util.TreeMap;
@@ -168,6 +171,18 @@ class RetainedDocumentsTest {
         release(retained());
 
         assertThat(store.store.head().isReferenced(photo)).isFalse();
+    }
+
+    @Test
+    void check_finds_a_copy_that_would_never_be_sent() {
+        store.upsert("{\"_id\":\"a\"}");
+        long commit = store.evict("a");
+        Batch damage = new Batch();
+        damage.removeOnce(RetainedKeys.order(commit, 1, id("a")));
+        damage.remove(RetainedKeys.size(1));
+        store.storage.write(damage);
+
+        assertThat(store.check()).extracting(Finding::table).containsExactly("retained", "retained");
     }
 
     /** The witness is a remote peer that gets every committed state at once: the store must be able to give it as much at the end. */

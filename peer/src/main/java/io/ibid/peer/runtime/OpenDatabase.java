@@ -262,8 +262,16 @@ public final class OpenDatabase implements AutoCloseable {
         logs.begin(options.server());
     }
 
-    /**
-     * Goes over to other ports and addresses while sync is active; connections that stay wanted are not disturbed.
+    /** The application is set up to sync, so EVICT retains unsynced changes even before sync starts. */
+    public void expectRemotePeer(boolean isServer) {
+        if (isServer) {
+            database.sync().deliveries().expectServer();
+        } else {
+            database.sync().deliveries().expectRemotePeer();
+        }
+    }
+
+    /** * Goes over to other ports and addresses while sync is active; connections that stay wanted are not disturbed.
      *
      * @param failed told why a port or an address cannot be had; the others are
      */

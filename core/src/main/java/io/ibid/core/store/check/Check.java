@@ -11,6 +11,7 @@ import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,6 +102,10 @@ public final class Check {
         table(Keys.EVICTED, "evicted", index::evicted);
         table(Keys.TOMBSTONES, "tombstones", index::tombstone);
         table(Keys.PURGED, "purge records", index::purged);
+        RetainedCheck retained = new RetainedCheck(this, image);
+        table(RetainedKeys.TABLE, RetainedCheck.TABLE, retained::entry);
+        retained.finish();
+
         ChainCheck chain = new ChainCheck(this, image);
         table(Keys.CHAIN, "chain", chain::entry);
         chain.finish();

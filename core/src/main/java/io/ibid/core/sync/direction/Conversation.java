@@ -26,6 +26,9 @@ public interface Conversation {
     /** The partner shall be sent these documents, whatever it subscribes to. */
     void offer(List<DocumentKey> documents);
 
+    /** Tells the remote peer once more that these evicted documents are not here. */
+    void reportEvicted(List<DocumentKey> documents);
+
     /** Ends the session with an ERROR. */
     void fail(FaultCode code, String text);
 

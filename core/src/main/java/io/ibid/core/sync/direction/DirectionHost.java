@@ -35,6 +35,9 @@ public interface DirectionHost {
     /** What is known of downloads beyond this session. */
     Downloads downloads();
 
+    /** Where this store's changes have arrived. */
+    Deliveries deliveries();
+
     /** What this database wants of a partner now. */
     List<SubscriptionQuery> wantedOf(Partner partner);
 

@@ -346,6 +346,18 @@ public final class ReceiveSide {
         }
     }
 
+    /** Reports earlier evictions again, of those collections that we subscribe to. */
+    public void reportEvicted(List<DocumentKey> documents) {
+        List<DocumentKey> subscribed = documents.stream()
+                .filter(key -> !queries.on(key.collection()).isEmpty())
+                .toList();
+        if (!subscribed.isEmpty()) {
+            try (Published now = host.published()) {
+                reportEvicted(subscribed, now.commitId());
+            }
+        }
+    }
+
     /** Who may neither read nor write a document must not learn its id. */
     private List<DocumentKey> nameable(List<DocumentKey> documents) {
         return documents.stream()

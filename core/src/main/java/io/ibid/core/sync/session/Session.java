@@ -234,6 +234,13 @@ public final class Session implements Link.Handler, Conversation {
     }
 
     @Override
+    public void reportEvicted(List<DocumentKey> documents) {
+        if (directions != null) {
+            directions.receive().reportEvicted(documents);
+        }
+    }
+
+    @Override
     public void send(Message message) {
         if (ended) {
             return;

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The queries of a partner that travel on one lane, as its supplier sees them. Loop only. */
@@ -274,6 +275,14 @@ final class Interest {
             }
         }
         return false;
+    }
+
+    /** What the queries select as they are now. Any thread may test it. */
+    Predicate<Record> selection() {
+        List<WantedQuery> now = queries;
+        return record -> now.stream()
+                .anyMatch(wanted -> wanted.query == null
+                        || (wanted.query.collection().equals(record.key().collection()) && selects(wanted, record)));
     }
 
     /** The commit up to which the partner has the document by some query that selects it; negative when none does. */

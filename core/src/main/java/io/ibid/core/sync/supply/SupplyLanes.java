@@ -1,6 +1,7 @@
 package io.ibid.core.sync.supply;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.FreshChanges;
 import io.ibid.core.sync.wire.ByLane;
@@ -114,6 +115,12 @@ final class SupplyLanes {
 
     boolean concern(String collection) {
         return all().stream().anyMatch(lane -> lane.interest().concerns(collection));
+    }
+
+    /** Whether a query of any lane selects the document. */
+    boolean select(Record record) {
+        return all().stream()
+                .anyMatch(lane -> lane.interest().selects(record.key().collection(), record));
     }
 
     /** The collections of all queries; null for all user collections. */

@@ -32,6 +32,7 @@ final class SupplyPump {
     private final StoreId partner;
     private final PartnerQueries queries;
     private final SupplyLanes lanes;
+    private final RetainedOffers retained;
     private final SupplyUnit unit;
     private final SupplyProgress progress;
     private final Supplier<SortedMap<String, Long>> newTags;
@@ -51,6 +52,7 @@ final class SupplyPump {
             StoreId partner,
             PartnerQueries queries,
             SupplyLanes lanes,
+            RetainedOffers retained,
             SupplyUnit unit,
             SupplyProgress progress,
             Supplier<SortedMap<String, Long>> newTags) {
@@ -59,6 +61,7 @@ final class SupplyPump {
         this.partner = partner;
         this.queries = queries;
         this.lanes = lanes;
+        this.retained = retained;
         this.unit = unit;
         this.progress = progress;
         this.newTags = newTags;
@@ -160,6 +163,10 @@ final class SupplyPump {
         if (waitMs > 0) {
             alarm.after(waitMs); // or until the answer
         }
+        boolean areRetainedOffered = waitMs <= 0 && retained.gather(snapshot);
+        if (waitMs <= 0 && !areRetainedOffered && !lanes.live().stream().isFull()) {
+            wake(); // else the live lane wakes us once it has sent
+        }
         for (SupplyLane lane : lanes.all()) {
             if (lane == lanes.live() ? waitMs > 0 : !hasRoom) {
                 lane.rest();
@@ -174,7 +181,7 @@ final class SupplyPump {
                 lanes.all().stream().filter(SupplyLane::hasQuestion).findFirst();
         if (asking.isPresent()) {
             inquiry.ask(asking.get());
-        } else if ((lanes.live().isCaughtUp() || isSplit()) && !isWithheld()) {
+        } else if ((lanes.live().isCaughtUp() || isSplit()) && areRetainedOffered && !isWithheld()) {
             finish(snapshot);
         }
     }
@@ -236,6 +243,7 @@ final class SupplyPump {
                 newTags.get());
         session.send(cut);
         unit.cut(cut, now());
+        retained.cut();
         progress.cut(live.interest().isReopened(), false);
         if (backfill != null) {
             progress.cut(backfill.interest().isReopened(), true);

@@ -4,9 +4,11 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.direction.Conversation;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.sync.direction.SessionKey;
+import io.ibid.core.sync.partner.Access;
 import io.ibid.core.sync.partner.Partner;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -16,6 +18,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /**
  * One direction of a session, seen from the end that has the changes. It sends, in the order of its own commits, every document that the
@@ -47,6 +50,7 @@ public final class SupplySide {
     private final Reopening reopening;
     private final EchoQueue echoes;
     private final OutgoingSetAside setAside;
+    private final RetainedOffers retained;
 
     public SupplySide(DirectionHost host, Conversation session, Partner partner, SessionKey key, FrameWriter out) {
         this.host = host;
@@ -63,7 +67,9 @@ public final class SupplySide {
                 () -> new Suspects(gate, key, ablation.has(Ablation.Switch.NOHELD)),
                 credit ->
                         new SupplyStream(credit, session, out, gate, echoes, setAside, tally, this::newTags, ablation));
-        this.pump = new SupplyPump(host, session, partner.storeId(), queries, lanes, unit, progress, this::newTags);
+        this.retained = new RetainedOffers(host, session, partner, lanes, gate);
+        this.pump = new SupplyPump(
+                host, session, partner.storeId(), queries, lanes, retained, unit, progress, this::newTags);
         this.reconciliation = new SupplyReconciliation(host, session, partner, key, queries, this::settled);
         this.tags = new FilterTags(host.access(), partner);
         this.reopening = new Reopening(tags, lanes, partner, ablation);
@@ -79,6 +85,7 @@ public final class SupplySide {
             reconciliation.removed(subs.removed());
             if (resumed && !announced.isEmpty()) {
                 open(published);
+                retained.interestChanged(unit.isInFlight());
             }
         }
         pump.wake();
@@ -250,6 +257,7 @@ public final class SupplySide {
         tally.acknowledged();
         progress.acknowledged(ack.commit());
         setAside.acknowledged(lanes.backfills().isEmpty());
+        retained.acknowledged();
         if (echoes.acknowledged()) {
             loadOwed();
         }
@@ -259,6 +267,7 @@ public final class SupplySide {
 
     public void on(Message.Refused refused) {
         if (resumed) {
+            retained.on(refused);
             setAside.on(refused, unit.lastCut()).forEach(lanes.live().cursor()::retry);
             pump.wake();
         } else {
@@ -268,6 +277,7 @@ public final class SupplySide {
 
     public void on(Message.Need need) {
         unit.on(need, tally.unacknowledgedDocuments());
+        retained.on(need);
         need.documents().forEach(wanted -> lanes.live().cursor().needed(wanted.key(), wanted.vector()));
         pump.wake();
     }
@@ -332,6 +342,7 @@ public final class SupplySide {
     /** The filter has changed. What it keeps away now is kept away from the next chunk on; what it lets through now is gone through again. */
     public void filterChanged() {
         if (resumed) {
+            retained.interestChanged(unit.isInFlight());
             reopening.look();
             try (Published published = host.published()) {
                 announceReopened(published);
@@ -361,11 +372,29 @@ public final class SupplySide {
         }
         progress.published(commit.id(), !isFromPartner || !commit.echoes().isEmpty());
         tellAcknowledged();
+        if (commit.evicts()) {
+            retained.evicted();
+        }
         pump.onCommit(commit);
     }
 
     private void tellAcknowledged() {
-        host.acknowledged(partner, reached(), deliveredUpTo() >= reached());
+        long reached = reached();
+        boolean isDelivered = deliveredUpTo() >= reached;
+        host.acknowledged(partner, reached, isDelivered);
+        // Without lanes, the live lane also holds the queries that are not complete.
+        if (isDelivered && reached > 0 && partner.takesLanes()) {
+            host.deliveries()
+                    .acknowledged(
+                            partner, reached, readable(lanes.live().interest().selection()));
+        }
+    }
+
+    /** The result outlives the session, so it must not capture {@code this}. */
+    private Predicate<Record> readable(Predicate<Record> selected) {
+        Access access = host.access();
+        Partner reader = partner;
+        return record -> selected.test(record) && access.mayRead(reader, record.key());
     }
 
     /** The partner has everything up to this commit that it wants and may have. A backfill may bring something of any commit. */

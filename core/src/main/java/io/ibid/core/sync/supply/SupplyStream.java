@@ -109,12 +109,17 @@ final class SupplyStream implements ChangeCursor.Sink {
             setAside.passedOver(key);
             return;
         }
-        boolean isDigest = isLazy && !isAwaited;
+        write(record, known, isLazy && !isAwaited);
+    }
+
+    /** Writes the entry of a document that the remote peer may have. Returns false if it is beyond the limits of the wire. */
+    boolean write(Record record, Known known, boolean isDigest) {
+        DocumentKey key = record.key();
         Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(known);
         SetAsideReason violation = gate.violation(key, delta, isDigest ? 0 : record.sizeBytes());
         if (violation != null) {
             gate.unsendable(record, violation);
-            return;
+            return false;
         }
         LaneWriter stream = out.lane(number);
         int length = isDigest ? stream.appendDigest(key, delta.vv()) : stream.append(key, delta);
@@ -124,6 +129,7 @@ final class SupplyStream implements ChangeCursor.Sink {
         documents++;
         tally.sentDocument();
         setAside.sent(key, number);
+        return true;
     }
 
     @Override

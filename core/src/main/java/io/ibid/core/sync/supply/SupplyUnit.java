@@ -51,6 +51,11 @@ final class SupplyUnit {
         return unanswered != null;
     }
 
+    /** Whether a CUT has closed a unit that is not acknowledged yet. */
+    boolean isInFlight() {
+        return unanswered != null || isRepeated;
+    }
+
     /** How long an empty unit up to this commit waits for company, 0 for no longer, negative for ever. */
     long emptyWaitMs(long at, boolean isForeign, long nowMs) {
         if (at == lastCut) {

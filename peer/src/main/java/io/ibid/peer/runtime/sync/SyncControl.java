@@ -117,6 +117,7 @@ public final class SyncControl {
     }
 
     private void open(String address) {
+        database.sync().deliveries().expectRemotePeer();
         listeners.put(
                 address,
                 transport.listen(PeerAddress.parse(address), link -> gate.admit(link, database.sync()::accepted)));
@@ -139,6 +140,9 @@ public final class SyncControl {
         }
         for (String address : addresses) {
             if (dialled.add(address)) {
+                if (ServerAddress.isUrl(address)) {
+                    database.sync().deliveries().expectServer();
+                }
                 database.sync().connect(address);
             }
         }

@@ -1,0 +1,95 @@
+package io.ibid.core.store.check;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.RetainedDocuments.Size;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.RecordWriter;
+import io.ibid.core.store.record.RetainedKeys;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Checks the table of retained documents: each copy by itself, and that its order, references and sizes agree with the copies. One use. */
+final class RetainedCheck {
+    static final String TABLE = "retained";
+
+    private final Check check;
+    private final Image image;
+    private final RetainedDocuments retained;
+    private final RecordWriter writer;
+    private final SortedMap<String, Size> found = new TreeMap<>();
+
+    RetainedCheck(Check check, Image image) {
+        this.check = check;
+        this.image = image;
+        this.retained = new RetainedDocuments(image);
+        this.writer = new RecordWriter(image.names(), image.ablation());
+    }
+
+    void entry(byte[] key, byte[] value) {
+        switch (key.length > 1 ? key[1] : -1) {
+            case RetainedKeys.COPY -> copy(key, value);
+            case RetainedKeys.ORDER -> {
+                RetainedDocuments.Entry entry = retained.entry(key);
+                Record copy = retained.read(entry.key());
+                check.expect(
+                        copy != null && copy.commit() == entry.commit(),
+                        TABLE,
+                        key,
+                        "no copy was retained at that commit");
+            }
+            case RetainedKeys.REFERENCE -> {
+                AttachmentId id = BlobTable.idOf(key);
+                Record copy = retained.read(image.documentKey(key, 2 + AttachmentId.LENGTH));
+                check.expect(References.of(copy).contains(id), TABLE, key, "the copy has no token of " + id);
+            }
+            case RetainedKeys.SIZE -> {} // compared in finish
+            default -> check.add(TABLE, key, "its kind is unknown");
+        }
+    }
+
+    private void copy(byte[] key, byte[] value) {
+        DocumentKey document = image.documentKey(key, 2);
+        int collection = image.collection(document.collection());
+        Record copy = Record.read(image.names(), image.ablation(), key, document, value);
+        found.merge(document.collection(), Size.of(copy), Size::plus);
+        check.expect(copy.commit() <= image.head().commit(), TABLE, key, "its commit is ahead of the newest one");
+        check.expect(
+                Arrays.equals(
+                        value, writer.encode(copy.document(), copy.commit(), 0).at(copy.commit())),
+                TABLE,
+                key,
+                "its value and its causal part do not agree");
+        check.expect(
+                image.snapshot().get(RetainedKeys.order(copy.commit(), collection, copy.id())) != null,
+                TABLE,
+                key,
+                "it is missing from the order of evictions, so it would never be sent");
+        for (AttachmentId id : References.of(copy)) {
+            check.expect(
+                    image.snapshot().get(RetainedKeys.reference(id, collection, copy.id())) != null,
+                    TABLE,
+                    key,
+                    "its token of " + id + " is not noted");
+        }
+    }
+
+    void finish() {
+        byte[] sizes = RetainedKeys.prefix(RetainedKeys.SIZE);
+        try {
+            check.expect(
+                    retained.sizes().equals(found),
+                    TABLE,
+                    sizes,
+                    "it counts " + retained.sizes() + ", there are " + found);
+        } catch (IbidException e) {
+            check.add(TABLE, sizes, String.valueOf(e.getMessage()));
+        }
+    }
+}
