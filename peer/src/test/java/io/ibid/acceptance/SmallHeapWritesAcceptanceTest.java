@@ -3,6 +3,8 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.Arrays;
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransaction;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Writes that are larger than the heap. Each runs in a process of its own with 64 MB. */
 class SmallHeapWritesAcceptanceTest {
+    private static final int KILLED = 137;
     private static final int KB = 1_000;
     private static final int MB = 1_000_000;
 
@@ -41,23 +44,32 @@ class SmallHeapWritesAcceptanceTest {
         IDS_RETURNED,
         COLLECTION_COPIED,
         LONG_VALUES_INDEXED,
-        WARNING_FOR_EACH_DOCUMENT
+        UNIT_RECEIVED,
+        KILLED_WHILE_APPLYING_PARTS,
+        RECOVERED
     }
 
     @Test
     @Tag("slow")
     void a_transaction_writes_more_than_the_heap_holds_twice() throws Exception {
-        assertSucceeds(Scenario.DOCUMENTS_WRITTEN_TWICE);
+        assertExits(Scenario.DOCUMENTS_WRITTEN_TWICE, 0);
+    }
+
+    @Test
+    @Tag("long")
+    void the_heap_that_was_killed_in_a_large_commit_recovers_it() throws Exception {
+        assertExits(Scenario.KILLED_WHILE_APPLYING_PARTS, KILLED);
+        assertExits(Scenario.RECOVERED, 0);
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DOCUMENTS_WRITTEN_TWICE")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"DOCUMENTS_WRITTEN_TWICE", "KILLED_WHILE_APPLYING_PARTS", "RECOVERED"})
     @Tag("long")
     void a_write_needs_no_memory_for_all_of_its_documents(Scenario scenario) throws Exception {
-        assertSucceeds(scenario);
+        assertExits(scenario, 0);
     }
 
-    private void assertSucceeds(Scenario scenario) throws IOException, InterruptedException {
+    private void assertExits(Scenario scenario, int status) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
@@ -70,13 +82,13 @@ class SmallHeapWritesAcceptanceTest {
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(process.waitFor()).as(output).isEqualTo(status);
     }
 
     /** The other process. */
     public static void main(String[] args) throws Exception {
         try (Peers peers = new Peers(Path.of(args[0]))) {
-            new Writer(peers.open("a")).run(Scenario.valueOf(args[1]));
+            new Writer(peers, peers.open("a")).run(Scenario.valueOf(args[1]));
         }
     }
 
@@ -84,7 +96,7 @@ class SmallHeapWritesAcceptanceTest {
         void run(DittoTransaction transaction) throws Exception;
     }
 
-    private record Writer(Ditto ditto) {
+    private record Writer(Peers peers, Ditto ditto) {
 
         void run(Scenario scenario) throws Exception {
             switch (scenario) {
@@ -141,11 +153,10 @@ class SmallHeapWritesAcceptanceTest {
                 }
                 case IDS_RETURNED -> {
                     fill(800, 100 * KB);
-                    for (String statement :
-                            List.of("UPDATE c SET h = 1 RETURNING _id, n", "DELETE FROM c WHERE true RETURNING _id")) {
-                        try (DittoQueryResult result = ditto.store.execute(statement)) {
-                            assertThat(result.getItems()).hasSize(800);
-                        }
+                    try (DittoQueryResult ids = ditto.store.execute("UPDATE c SET h = 1 RETURNING _id, n");
+                            DittoQueryResult sum = ditto.store.execute("DELETE FROM c WHERE true RETURNING SUM(h) AS h")) {
+                        assertThat(ids.getItems()).hasSize(800);
+                        assertThat(sum.getItems().getFirst().getValue().get("h").asInt()).isEqualTo(800);
                     }
                 }
                 case COLLECTION_COPIED -> {
@@ -162,13 +173,33 @@ class SmallHeapWritesAcceptanceTest {
                     });
                     assertThat(count("h = 6")).isEqualTo(24);
                 }
-                case WARNING_FOR_EACH_DOCUMENT -> {
-                    fill(300_000, 100);
-                    execute("ALTER SYSTEM SET document_size_soft_limit_bytes = 100");
+                case UNIT_RECEIVED -> {
+                    fill(80, MB);
+                    Ditto receiver = peers.open("b");
+                    Peers.connect(ditto, receiver);
+                    receiver.getSync().registerSubscription("SELECT * FROM c");
+                    ditto.getSync().start();
+                    receiver.getSync().start();
+                    Peers.eventually(() -> Peers.count(receiver, "c") == 80);
                     execute("UPDATE c SET h = 5");
-                    assertThat(count("h = 5")).isEqualTo(300_000);
+                    Peers.eventually(() -> Peers.count(receiver, "c WHERE h = 5") == 80);
                 }
+                case KILLED_WHILE_APPLYING_PARTS -> {
+                    fill(100, MB);
+                    haltOnceItAppliesParts(Thread.currentThread());
+                    execute("UPDATE c SET h = 5");
+                }
+                case RECOVERED -> assertThat(count("h = 5")).isEqualTo(100);
             }
+        }
+
+        private static void haltOnceItAppliesParts(Thread writer) {
+            Thread.ofPlatform().daemon().start(() -> {
+                while (Arrays.stream(writer.getStackTrace()).noneMatch(frame -> frame.getClassName().endsWith(".Parts") && frame.getMethodName().equals("goOn"))) {
+                    LockSupport.parkNanos(2_000_000);
+                }
+                Runtime.getRuntime().halt(KILLED);
+            });
         }
 
         private void readIndexAfterWriting(int documents, int length) throws Exception {

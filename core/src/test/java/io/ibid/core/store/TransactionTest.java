@@ -242,6 +242,16 @@ class TransactionTest {
     }
 
     @Test
+    void the_warnings_of_an_undone_statement_do_not_reach_the_next() {
+        store.transact(tx -> {
+            tx.savepoint();
+            insert(tx, "{\"_id\":\"y\",\"text\":\"" + "x".repeat(300_000) + "\"}", Conflict.FAIL);
+            tx.rollbackToSavepoint();
+            assertThat(tx.warnings()).isEmpty();
+        });
+    }
+
+    @Test
     void a_transaction_that_undid_everything_makes_no_commit() {
         store.transact(tx -> {
             tx.savepoint();

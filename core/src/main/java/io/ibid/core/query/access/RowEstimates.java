@@ -53,7 +53,7 @@ public final class RowEstimates {
                 yield of(join.input()) * (join.outer() ? Math.max(1, each) : each);
             }
             case Plan.CountScan count -> 1;
-            case Plan.Given given -> scope.given.size();
+            case Plan.Given given -> SOME;
             case Plan.Filter filter -> of(filter.input()) * filter.share();
             case Plan.Group group -> group.keys().isEmpty() ? 1 : groups(of(group.input()));
             case Plan.Project project -> of(project.input());

@@ -84,7 +84,7 @@ public final class Cursors {
             case Plan.Join join -> new JoinCursor(join, open(join.input()), this, scope);
             case Plan.IntersectScan intersect -> new IntersectCursor(intersect, this, scope);
             case Plan.CountScan(Term term, int aggregates) -> new CountCursor(term, aggregates, source, scope);
-            case Plan.Given(int index) -> new GivenCursor(scope.given.iterator(), scope, index);
+            case Plan.Given given -> throw new AssertionError("a mutation feeds its RETURNING itself");
             // Only a clock has to tell the two apart.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
             when !profiler.takesTime() -> scan(scan, condition, profiler.stats().tally(scan, false));
@@ -211,20 +211,6 @@ public final class Cursors {
                 return false;
             }
             scope.rows[index] = StructRow.of(rows.next(), typing);
-            return true;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private record GivenCursor(Iterator<Row> rows, Scope scope, int index) implements Cursor {
-        @Override
-        public boolean next() {
-            if (!rows.hasNext()) {
-                return false;
-            }
-            scope.rows[index] = rows.next();
             return true;
         }
 

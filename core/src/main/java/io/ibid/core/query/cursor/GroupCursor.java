@@ -39,11 +39,7 @@ final class GroupCursor implements Cursor {
         }
         Group group = groups.next();
         scope.groupKeys = group.shown;
-        Value[] results = new Value[group.accumulators.length];
-        for (int i = 0; i < results.length; i++) {
-            results[i] = group.accumulators[i].result();
-        }
-        scope.aggregates = results;
+        scope.aggregates = group.totals.results();
         return true;
     }
 
@@ -65,7 +61,7 @@ final class GroupCursor implements Cursor {
                 byKey.put(key, group);
                 scope.memory()
                         .grow(
-                                4 * Sizes.OBJECT + Sizes.of(values) + 4L * Sizes.OBJECT * group.accumulators.length,
+                                4 * Sizes.OBJECT + Sizes.of(values) + 4L * Sizes.OBJECT * plan.aggregations().size(),
                                 "GROUP BY",
                                 REMEDY);
             } else {
@@ -73,22 +69,14 @@ final class GroupCursor implements Cursor {
                     group.shown[i] = Comparison.preferInteger(group.shown[i], values[i]);
                 }
             }
-            for (int i = 0; i < group.accumulators.length; i++) {
-                Compiled operand = plan.aggregations().get(i).operand();
-                group.accumulators[i].add(operand == null ? Value.TRUE : operand.evaluate(scope));
-            }
+            group.totals.add(scope);
         }
         Arrays.fill(scope.rows, null); // a sort of the groups would count the last document once for each
         return byKey;
     }
 
     private Group open(Key key) {
-        List<Plan.Aggregation> aggregations = plan.aggregations();
-        Accumulator[] accumulators = new Accumulator[aggregations.size()];
-        for (int i = 0; i < accumulators.length; i++) {
-            accumulators[i] = Accumulator.of(aggregations.get(i), scope);
-        }
-        return new Group(key.values.clone(), accumulators);
+        return new Group(key.values.clone(), new Totals(plan.aggregations(), scope));
     }
 
     @Override
@@ -96,7 +84,7 @@ final class GroupCursor implements Cursor {
         input.close();
     }
 
-    private record Group(Value[] shown, Accumulator[] accumulators) {}
+    private record Group(Value[] shown, Totals totals) {}
 
     /** The values of the keys; NULL and MISSING are values of their own. */
     private static final class Key {

@@ -2,6 +2,7 @@ package io.ibid.core.query.execution;
 
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
+import io.ibid.core.query.cursor.Totals;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
@@ -302,17 +303,20 @@ public final class Execution {
     /** Collects what a mutation returns: the ids of its documents, its warnings and the rows of RETURNING. */
     private final class Written {
         private final Program program;
-        private final @Nullable Plan returning;
+        private final @Nullable Projector returning;
         private final Target target;
         private final WrittenIds ids = new WrittenIds();
         private final List<ResultRow> rows = new ArrayList<>();
-        /** The documents for a RETURNING that aggregates them. */
-        private final List<Row> aggregated = new ArrayList<>();
+        /** Set when RETURNING aggregates the documents. */
+        private final @Nullable Totals totals;
 
         Written(Program program, @Nullable Plan returning, Target target) {
             this.program = program;
-            this.returning = returning;
             this.target = target;
+            this.returning = returning instanceof Plan.Project project ? project.projector() : null;
+            this.totals = returning instanceof Plan.Project(Plan.Group group, Projector projector)
+                    ? new Totals(group.aggregations(), scope)
+                    : null;
         }
 
         /** @param document asked only for RETURNING */
@@ -320,37 +324,27 @@ public final class Execution {
             scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
             target.warnings().forEach(scope.warnings()::add);
             Row image = returning == null ? null : document.get();
-            if (image == null) {
+            if (returning == null || image == null) {
                 return;
             }
-            if (returning instanceof Plan.Project(Plan.Given(int term), Projector projector)) {
-                // Projecting at once keeps only the returned fields in memory.
-                Row current = scope.rows[term];
-                scope.rows[term] = image;
-                ResultRow row = projector.project(scope);
-                scope.rows[term] = current;
-                reserve(row.document() == null ? Sizes.of(row.value()) : image.memoryBytes());
-                rows.add(row);
+            // Evaluating RETURNING at once keeps only the returned fields in memory.
+            Row current = scope.rows[0];
+            scope.rows[0] = image;
+            if (totals != null) {
+                totals.add(scope);
             } else {
-                reserve(image.memoryBytes());
-                aggregated.add(image);
+                ResultRow row = returning.project(scope);
+                long bytes = row.document() == null ? Sizes.of(row.value()) : image.memoryBytes();
+                scope.memory().grow(bytes, "RETURNING", "narrow the WHERE clause");
+                rows.add(row);
             }
-        }
-
-        private void reserve(long bytes) {
-            scope.memory().grow(bytes, "RETURNING", "narrow the WHERE clause");
+            scope.rows[0] = current;
         }
 
         Result result() {
-            if (returning != null) {
-                scope.given = aggregated;
-                try (Cursor answers = new Cursors(target.source(), scope, text, new Profiler(null)).open(returning)) {
-                    while (answers.next()) {
-                        if (scope.output != null) {
-                            rows.add(scope.output);
-                        }
-                    }
-                }
+            if (returning != null && totals != null) {
+                scope.aggregates = totals.results();
+                rows.add(returning.project(scope));
             }
             ResultRow told = profileRow(program, target.source(), rows.size());
             if (told != null) {
