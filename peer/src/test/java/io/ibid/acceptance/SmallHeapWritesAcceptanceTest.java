@@ -3,8 +3,6 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.Arrays;
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransaction;
@@ -12,10 +10,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,9 @@ class SmallHeapWritesAcceptanceTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"DOCUMENTS_WRITTEN_TWICE", "KILLED_WHILE_APPLYING_PARTS", "RECOVERED"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"DOCUMENTS_WRITTEN_TWICE", "KILLED_WHILE_APPLYING_PARTS", "RECOVERED"})
     @Tag("long")
     void a_write_needs_no_memory_for_all_of_its_documents(Scenario scenario) throws Exception {
         assertExits(scenario, 0);
@@ -154,9 +156,11 @@ class SmallHeapWritesAcceptanceTest {
                 case IDS_RETURNED -> {
                     fill(800, 100 * KB);
                     try (DittoQueryResult ids = ditto.store.execute("UPDATE c SET h = 1 RETURNING _id, n");
-                            DittoQueryResult sum = ditto.store.execute("DELETE FROM c WHERE true RETURNING SUM(h) AS h")) {
+                            DittoQueryResult sum =
+                                    ditto.store.execute("DELETE FROM c WHERE true RETURNING SUM(h) AS h")) {
                         assertThat(ids.getItems()).hasSize(800);
-                        assertThat(sum.getItems().getFirst().getValue().get("h").asInt()).isEqualTo(800);
+                        assertThat(sum.getItems().getFirst().getValue().get("h").asInt())
+                                .isEqualTo(800);
                     }
                 }
                 case COLLECTION_COPIED -> {
@@ -195,7 +199,9 @@ class SmallHeapWritesAcceptanceTest {
 
         private static void haltOnceItAppliesParts(Thread writer) {
             Thread.ofPlatform().daemon().start(() -> {
-                while (Arrays.stream(writer.getStackTrace()).noneMatch(frame -> frame.getClassName().endsWith(".Parts") && frame.getMethodName().equals("goOn"))) {
+                while (Arrays.stream(writer.getStackTrace())
+                        .noneMatch(frame -> frame.getClassName().endsWith(".Parts")
+                                && frame.getMethodName().equals("goOn"))) {
                     LockSupport.parkNanos(2_000_000);
                 }
                 Runtime.getRuntime().halt(KILLED);

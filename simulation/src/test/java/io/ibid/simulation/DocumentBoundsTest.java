@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** A document at the bound of its actors or dots stops only itself, says so, and can be deleted. */
 class DocumentBoundsTest extends SessionScene {
+    /** The tuning that the tests shrink. {@link StoreThresholdTest} replaces it to record their coverage. */
+    Tuning tuning = Tuning.production();
 
     private SimulatedPeer join() {
         SimulatedPeer peer = lab.peer(false);
@@ -80,8 +82,7 @@ class DocumentBoundsTest extends SessionScene {
 
     @Test
     void a_merge_that_would_pass_the_bound_of_actors_is_refused_and_reported() {
-        try (Tuning.Scope scope =
-                Tuning.production().with(StoreThreshold.DOCUMENT_ACTORS, 3).install()) {
+        try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_ACTORS, 3).install()) {
             connect();
             lab.write(server, t -> Lab.insert(t, "cars", "busy", "n", 0));
             List<SimulatedPeer> writers = List.of(device, join(), join());
@@ -93,8 +94,7 @@ class DocumentBoundsTest extends SessionScene {
 
     @Test
     void a_merge_that_would_pass_the_bound_of_dots_is_refused_and_reported() {
-        try (Tuning.Scope scope =
-                Tuning.production().with(StoreThreshold.DOCUMENT_DOTS, 10).install()) {
+        try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_DOTS, 10).install()) {
             connect();
             lab.write(server, t -> Lab.insert(t, "cars", "busy", "n", 0));
             List<SimulatedPeer> writers = List.of(device, join());
@@ -106,8 +106,7 @@ class DocumentBoundsTest extends SessionScene {
 
     @Test
     void an_update_of_existing_scalars_stops_at_the_bound_of_dots() {
-        try (Tuning.Scope scope =
-                Tuning.production().with(StoreThreshold.DOCUMENT_DOTS, 3).install()) {
+        try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_DOTS, 3).install()) {
             connect();
             lab.write(device, t -> Lab.insert(t, "cars", "busy", "a", 0, "b", 0, "c", 0));
             lab.write(device, t -> Lab.set(t, "cars", "busy", "a", 1));

@@ -43,11 +43,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents, transactions and commits on both sides of every {@link StoreThreshold}. */
 @Tag("slow")
@@ -67,12 +69,23 @@ class StoreThresholdTest {
         return install(Tuning.production().with(threshold, value));
     }
 
+    /** Every third seed has all thresholds of the store at their least value, so that coverage does not depend on lucky draws. */
+    private static Tuning tiny(int seed) {
+        Tuning tuning = Tuning.tiny(seed);
+        if (seed % 3 == 1) {
+            for (StoreThreshold threshold : StoreThreshold.values()) {
+                tuning = tuning.with(threshold, threshold.range().tinyMin());
+            }
+        }
+        return tuning;
+    }
+
     // ---- seeded workloads
 
     @ParameterizedTest
     @MethodSource("seeds")
     void transactions_agree_with_a_map_through_failing_statements_and_power_cuts(int seed) {
-        try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
+        try (Tuning.Scope scope = install(tiny(seed))) {
             new TransactionModel(seed).run(40);
         }
     }
@@ -80,7 +93,7 @@ class StoreThresholdTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void units_from_remote_peers_keep_every_invariant(int seed) {
-        WorldPlan plan = Climate.STORMY.tiny().plan(seed).with(Tuning.tiny(seed).recordingTo(COVERAGE));
+        WorldPlan plan = Climate.STORMY.tiny().plan(seed).with(tiny(seed).recordingTo(COVERAGE));
         assertThat(World.run(plan).violation()).isNull();
     }
 
@@ -91,6 +104,26 @@ class StoreThresholdTest {
             WorldPlan plan = Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE);
             assertThat(World.run(plan.with(tuning.recordingTo(COVERAGE))).violation())
                     .isNull();
+        }
+    }
+
+    @Test
+    void a_unit_that_builds_on_more_evicted_documents_than_one_request_names_arrives() {
+        try (Tuning.Scope scope = install(StoreThreshold.UNIT_NEEDED_DOCUMENTS, 2)) {
+            SessionScene scene = new SessionScene() {};
+            scene.connect();
+            List<String> ids = List.of("a", "b", "c");
+            scene.lab.write(scene.server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "x", 1, "y", 1)));
+            scene.lab.run(1_000);
+
+            scene.lab.begin(scene.server, t -> ids.forEach(id -> Lab.set(t, "cars", id, "y", 2)));
+            scene.lab.begin(scene.device, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
+            scene.lab.run(5_000);
+
+            for (String id : ids) {
+                assertThat(Lab.field(scene.device, "cars", id, "x")).isEqualTo("1");
+                assertThat(Lab.field(scene.device, "cars", id, "y")).isEqualTo("2");
+            }
         }
     }
 
@@ -358,5 +391,81 @@ class StoreThresholdTest {
                 Rows rows = state.source(ReadSettings.SHOWN).scan(DocumentKey.SMALL_PEER_INFO, Typing.FLEXIBLE)) {
             return Objects.requireNonNull(rows.next());
         }
+    }
+
+    @Test
+    void a_document_at_its_bounds_stops_only_itself() {
+        List<Consumer<DocumentBoundsTest>> tests = List.of(
+                DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_actors_is_refused_and_reported,
+                DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_dots_is_refused_and_reported);
+        for (Consumer<DocumentBoundsTest> test : tests) {
+            DocumentBoundsTest scene = new DocumentBoundsTest();
+            scene.tuning = scene.tuning.recordingTo(COVERAGE);
+            test.accept(scene);
+        }
+    }
+
+    @Test
+    void copies_in_stubs_and_purge_records_expire() {
+        try (Tuning.Scope scope = install(Tuning.production())) {
+            new LongLivedDocumentTest().a_kept_copy_expires_and_the_next_write_takes_a_new_actor();
+            new StalePeerTest().a_purge_record_expires();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000})
+    void a_crowded_document_syncs_whether_or_not_it_fits_into_a_stub(int copyBytes) {
+        try (Tuning.Scope scope = install(Tuning.production()
+                .with(StoreThreshold.CROWDED_DOCUMENT_ACTORS, 2)
+                .with(StoreThreshold.STUB_COPY_BYTES, copyBytes))) {
+            SessionScene scene = new SessionScene() {};
+            scene.connect();
+            scene.lab.unsubscribe(scene.device, SessionScene.CARS);
+            for (int n = 0; n < 6; n++) {
+                int value = n;
+                scene.lab.write(scene.device, t -> Lab.insert(t, "cars", "till", "n", value));
+                scene.lab.run(1_000);
+                assertThat(Lab.field(scene.server, "cars", "till", "n")).isEqualTo(Integer.toString(n));
+                scene.lab.write(scene.device, t -> Lab.evict(t, "cars", "till"));
+            }
+            scene.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
+        }
+    }
+
+    @Test
+    void misdated_changes_are_redated_in_steps_after_any_number_of_epochs() {
+        for (int epochs : new int[] {0, 3}) {
+            try (Tuning.Scope scope = install(Tuning.production()
+                    .with(StoreThreshold.EVICTION_STUBS, 0)
+                    .with(StoreThreshold.REDATED_EPOCHS, 1)
+                    .with(StoreThreshold.REDATING_COMMIT_BYTES, 1))) {
+                DegradationScene scene = new DegradationScene() {};
+                scene.connect();
+                for (int epoch = 0; epoch < epochs; epoch++) {
+                    String id = "evicted" + epoch;
+                    scene.lab.write(scene.device, t -> Lab.insert(t, "dogs", id));
+                    scene.lab.run(1_000);
+                    scene.lab.write(scene.device, t -> Lab.evict(t, "dogs", id));
+                }
+                scene.device.jumpClock(DegradationScene.YEARS_MS);
+                List<String> ids = List.of("a", "b");
+                ids.forEach(id -> scene.insert(scene.device, id));
+                scene.lab.run(5_000);
+                scene.device.jumpClock(-DegradationScene.YEARS_MS);
+                scene.insert(scene.device, "new");
+                scene.lab.run(5_000);
+
+                assertThat(ids)
+                        .allSatisfy(id -> assertThat(Lab.field(scene.server, "cars", id, "x"))
+                                .isEqualTo("1"));
+            }
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void both_sides_of_every_threshold_were_reached() {
+        assertThat(COVERAGE.gaps(StoreThreshold.values())).isEmpty();
     }
 }

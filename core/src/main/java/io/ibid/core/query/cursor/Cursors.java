@@ -3,7 +3,6 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.access.IndexSpans;
-import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.StructRow;

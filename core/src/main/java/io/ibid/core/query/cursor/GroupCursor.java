@@ -1,7 +1,6 @@
 package io.ibid.core.query.cursor;
 
 import io.ibid.core.query.data.Sizes;
-import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.plan.Plan;
@@ -10,7 +9,6 @@ import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +59,11 @@ final class GroupCursor implements Cursor {
                 byKey.put(key, group);
                 scope.memory()
                         .grow(
-                                4 * Sizes.OBJECT + Sizes.of(values) + 4L * Sizes.OBJECT * plan.aggregations().size(),
+                                4 * Sizes.OBJECT
+                                        + Sizes.of(values)
+                                        + 4L
+                                                * Sizes.OBJECT
+                                                * plan.aggregations().size(),
                                 "GROUP BY",
                                 REMEDY);
             } else {

@@ -2,7 +2,6 @@ package io.ibid.core.query.execution;
 
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
-import io.ibid.core.query.cursor.Totals;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
@@ -10,6 +9,7 @@ import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.cursor.Cursors;
 import io.ibid.core.query.cursor.PlanStats;
 import io.ibid.core.query.cursor.Profiler;
+import io.ibid.core.query.cursor.Totals;
 import io.ibid.core.query.data.ComputedRow;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.RefusedModification;

@@ -8,7 +8,6 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +34,6 @@ public final class Scope implements Invocation {
     public Value[] groupKeys = NONE;
 
     public Value[] aggregates = NONE;
-
-    /** What a mutation touched, for RETURNING. */
-    public List<Row> given = List.of();
 
     /** The current row as it will be answered, once a cursor has made it. */
     @Nullable
