@@ -35,10 +35,10 @@ public final class RowEstimates {
 
     /** NaN when nothing is known. */
     public double of(Plan plan) {
-        return source == null || scope == null ? Double.NaN : of(plan, source, scope);
+        return source == null || scope == null ? Double.NaN : of(plan, source);
     }
 
-    private double of(Plan plan, Source source, Scope scope) {
+    private double of(Plan plan, Source source) {
         return switch (plan) {
             case Plan.Scan scan ->
                 Double.isNaN(scan.documents()) ? source.count(scan.term().collection()) : scan.documents();
