@@ -13,6 +13,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A document that devices write, evict and write again for years does not collect an actor for each write. */
@@ -56,9 +57,19 @@ class LongLivedDocumentTest extends SessionScene {
 
     @Test
     void one_device_that_upserts_and_evicts_stops_adding_actors_and_bytes() {
+        cycleOneDocument(300);
+    }
+
+    @Test
+    @Tag("long")
+    void one_device_upserts_and_evicts_more_often_than_earlier_releases_allow_actors() {
+        cycleOneDocument(4_200);
+    }
+
+    private void cycleOneDocument(int times) {
         SimulatedPeer till = connectTills(1).getFirst();
         List<Integer> bytes = new ArrayList<>();
-        for (int n = 0; n < 300; n++) {
+        for (int n = 0; n < times; n++) {
             int value = n;
             bytes.add(lab.bytesWhile(() -> upsertSyncAndEvict(till, "n", value)));
         }
@@ -88,6 +99,24 @@ class LongLivedDocumentTest extends SessionScene {
         assertThat(vector(reader).size()).isLessThanOrEqualTo(CROWDED + tills.size());
         tills.forEach(till ->
                 assertThat(Lab.field(reader, "cars", "till", till.address())).isEqualTo("59"));
+    }
+
+    @Test
+    void rewrites_while_offline_all_arrive_and_add_few_actors() {
+        SimulatedPeer till = connectTills(1).getFirst();
+        Lab.process(till).database().sync().stop();
+        for (int n = 0; n < 3 * CROWDED; n++) {
+            String field = "f" + n;
+            lab.write(till, t -> Lab.insert(t, "cars", "till", field, 1));
+            lab.write(till, t -> Lab.evict(t, "cars", "till"));
+        }
+        Lab.process(till).database().sync().start();
+        lab.run(5_000);
+
+        assertThat(vector(server).size()).isLessThanOrEqualTo(CROWDED + 1);
+        for (int n = 0; n < 3 * CROWDED; n++) {
+            assertThat(Lab.field(server, "cars", "till", "f" + n)).isEqualTo("1");
+        }
     }
 
     @Test
@@ -148,6 +177,17 @@ class LongLivedDocumentTest extends SessionScene {
 
         assertThat(vector(server).size()).isEqualTo(actors + 1);
         assertThat(Lab.field(server, "cars", "till", "old")).isEqualTo(Integer.toString(CROWDED + 4));
+    }
+
+    @Test
+    void a_store_that_retains_no_evicted_documents_keeps_no_copy() {
+        SimulatedPeer till = connectTills(1).getFirst();
+        set(till, "evict_unsynced_documents_max", Value.of(0));
+        for (int n = 0; n < CROWDED + 5; n++) {
+            upsertSyncAndEvict(till, "n", n);
+        }
+
+        assertThat(keepsCopy(till)).isFalse();
     }
 
     @Test

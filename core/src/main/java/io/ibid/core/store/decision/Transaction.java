@@ -281,16 +281,20 @@ public final class Transaction implements Target {
 
     private Stub stubAfterEviction(Stub before, Record evicted) {
         Stub stub = before.afterForgetting(evicted.vv(), actor);
-        // Without a remote peer nobody collects the document's actors, so a new one costs nothing.
-        if (stub.wantsCopy(evicted.vv())
-                && !StoreThreshold.STUB_COPY_BYTES.isExceededBy(evicted.sizeBytes())
-                && Stubs.hasRemotePeers(image.snapshot())) {
+        if (stub.wantsCopy(evicted.vv()) && mayKeepCopy(evicted)) {
             return stub.withCopy(evicted.document().extract(Known.NOTHING));
         }
         if (stub.ownHlc() != 0 && head.countsStub()) {
             nextEpoch = image.identity().epoch() + 1;
         }
         return stub;
+    }
+
+    /** An eviction that retains nothing leaves no copy either. Without a remote peer, nobody collects a document's actors. */
+    private boolean mayKeepCopy(Record evicted) {
+        return settings.retention().documentsMax() > 0
+                && !StoreThreshold.STUB_COPY_BYTES.isExceededBy(evicted.sizeBytes())
+                && Stubs.hasRemotePeers(image.snapshot());
     }
 
     // ---- how they do it
