@@ -55,7 +55,8 @@ final class StatusCommand implements Callable<Integer> {
                     .put("collections", new Value.Array(collections(client)))
                     .put("peers", new Value.Array(rows(client, "SELECT * FROM system:sync_peers")))
                     .put("subscriptions", new Value.Array(rows(client, "SELECT * FROM system:sync_subscriptions")))
-                    .put("degradations", new Value.Array(rowsIfKnown(client, "sync_degradations")));
+                    .put("degradations", new Value.Array(rowsIfKnown(client, "sync_degradations")))
+                    .put("unsyncedEvictions", new Value.Array(rowsIfKnown(client, "unsynced_evictions")));
             long diskBytes = database.diskBytes();
             if (diskBytes >= 0) {
                 status.put("diskBytes", Value.of(diskBytes));
@@ -90,6 +91,7 @@ final class StatusCommand implements Callable<Integer> {
         printConnections(out, peers);
         print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
         printDegradations(out, structs(status.get("degradations")));
+        printUnsyncedEvictions(out, structs(status.get("unsyncedEvictions")));
         if (status.get("diskBytes") instanceof Value.Int bytes) {
             out.println(Count.bytes(bytes.value()) + " on disk");
         }
@@ -120,6 +122,18 @@ final class StatusCommand implements Callable<Integer> {
             table.print(out, Integer.MAX_VALUE);
             out.println();
         }
+    }
+
+    private static void printUnsyncedEvictions(PrintWriter out, List<Value.Struct> rows) {
+        if (rows.isEmpty()) {
+            return;
+        }
+        out.println(
+                "Evicted documents that are kept until a remote peer has their changes (system:unsynced_evictions)");
+        Table table = new Table(List.of("collection", "documents", "size"));
+        rows.forEach(row -> table.add(List.of(row.get("_id"), row.get("documents"), bytes(row.get("bytes")))));
+        table.print(out, Console.columns());
+        out.println();
     }
 
     private static void printDegradations(PrintWriter out, List<Value.Struct> rows) {
