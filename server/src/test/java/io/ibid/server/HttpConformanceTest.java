@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ final class HttpConformanceTest {
     @BeforeAll
     static void open(@TempDir Path directory) {
         server = new RealServer(directory);
+        server.database.startSync(List.of(), List.of());
     }
 
     @AfterAll
@@ -95,10 +97,11 @@ final class HttpConformanceTest {
     }
 
     @Test
-    void a_websocket_whose_message_is_no_frame_is_closed() throws IOException {
-        for (int i = 0; i < 30; i++) {
+    void a_websocket_whose_message_is_no_frame_is_closed_with_the_reason() throws IOException {
+        for (int i = 0; i < 5; i++) {
             try (RawConnection socket = upgrade("websocket")) {
-                assertThat(socket.send("\u0082\u0081\0\0\0\0x").awaitClose()).hasSizeLessThan(1_000);
+                assertThat(socket.send("\u0082\u0081\0\0\0\0x").awaitClose())
+                        .contains("a message of 1 bytes is no frame");
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime;
 
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
@@ -61,7 +63,6 @@ import org.slf4j.Logger;
  */
 public final class OpenDatabase implements AutoCloseable {
     private static final Logger LOG = Logs.of(OpenDatabase.class);
-    private static final long CLOSE_WAIT_MS = 10_000;
 
     private final DatabaseOptions options;
     private final DatabaseDirectory directory;
@@ -378,7 +379,7 @@ public final class OpenDatabase implements AutoCloseable {
     /** Finishes running statements, stops sync and observers, flushes, unlocks. Idempotent. */
     @Override
     public void close() {
-        close(CLOSE_WAIT_MS);
+        close(CLOSE_DRAIN_MS.value());
     }
 
     /** Statements that still run after so long fail with {@code store/closed}. */

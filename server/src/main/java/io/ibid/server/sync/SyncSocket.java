@@ -86,7 +86,7 @@ final class SyncSocket implements WsListener, Wire {
     @Override
     public void onMessage(WsSession from, BufferData data, boolean last) {
         if (!closed) {
-            take(data, last);
+            take(from, data, last);
         }
         terminateIfClosed(from);
     }
@@ -98,10 +98,10 @@ final class SyncSocket implements WsListener, Wire {
         }
     }
 
-    private void take(BufferData data, boolean last) {
+    private void take(WsSession from, BufferData data, boolean last) {
         byte[] more = data.readBytes();
         if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more.length)) {
-            fail("a message of more than " + LINK_FRAME_BYTES.value() + " bytes");
+            reject(from, "a message of more than " + LINK_FRAME_BYTES.value() + " bytes");
             return;
         }
         byte[] all = Arrays.copyOf(partial, partial.length + more.length);
@@ -109,9 +109,9 @@ final class SyncSocket implements WsListener, Wire {
         partial = last ? END : all;
         Instant until = validUntil;
         if (until != null && !clock.instant().isBefore(until)) {
-            fail("the login has expired");
+            reject(from, "the login has expired");
         } else if (last && all.length < 2) {
-            fail("a message of " + all.length + " bytes is no frame");
+            reject(from, "a message of " + all.length + " bytes is no frame");
         } else if (last) {
             put(all);
         }
@@ -119,7 +119,7 @@ final class SyncSocket implements WsListener, Wire {
 
     @Override
     public void onMessage(WsSession from, String text, boolean last) {
-        fail("a text message, where frames are binary");
+        reject(from, "a text message, where frames are binary");
         terminateIfClosed(from);
     }
 
@@ -150,6 +150,12 @@ final class SyncSocket implements WsListener, Wire {
             Thread.currentThread().interrupt();
             end();
         }
+    }
+
+    /** Sends a close frame first: the JDK's client can miss the end of a connection that has none. */
+    private void reject(WsSession from, String why) {
+        from.close(WsCloseCodes.VIOLATED_POLICY, why);
+        fail(why);
     }
 
     private void fail(String why) {
