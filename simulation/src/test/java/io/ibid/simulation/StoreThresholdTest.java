@@ -438,7 +438,6 @@ class StoreThresholdTest {
         for (int epochs : new int[] {0, 3}) {
             try (Tuning.Scope scope = install(Tuning.production()
                     .with(StoreThreshold.EVICTION_STUBS, 0)
-                    .with(StoreThreshold.REDATED_EPOCHS, 1)
                     .with(StoreThreshold.REDATING_COMMIT_BYTES, 1))) {
                 DegradationScene scene = new DegradationScene() {};
                 scene.connect();
@@ -459,6 +458,27 @@ class StoreThresholdTest {
                 assertThat(ids)
                         .allSatisfy(id -> assertThat(Lab.field(scene.server, "cars", id, "x"))
                                 .isEqualTo("1"));
+            }
+        }
+    }
+
+    @Test
+    void peers_expire_unless_the_clock_is_in_doubt() {
+        for (long days : new long[] {40, 600}) {
+            try (Tuning.Scope scope = install(Tuning.production())) {
+                SessionScene scene = new SessionScene() {};
+                scene.connect();
+                scene.device.die(false);
+                scene.lab.run(1_000);
+                scene.server.jumpClock(days * 24 * DegradationScene.HOUR_MS);
+                scene.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
+
+                SystemCollection peers = Lab.process(scene.server)
+                        .database()
+                        .sync()
+                        .systemCollections()
+                        .getFirst();
+                assertThat(peers.rows()).hasSize(days == 40 ? 0 : 1);
             }
         }
     }

@@ -102,6 +102,57 @@ class WrongClockTest extends DegradationScene {
         assertThat(Lab.field(server, "cars", "a", "x")).isEqualTo("2");
     }
 
+    @Test
+    void a_clock_that_is_years_ahead_purges_no_tombstone_and_expires_no_peer() {
+        connect();
+        insert(device, "a");
+        lab.run(1_000);
+        device.die(false);
+        lab.write(server, t -> Lab.delete(t, "cars", "a"));
+        lab.run(70_000);
+        server.die(false);
+        server.jumpClock(YEARS_MS);
+        lab.start(server, List.of());
+        lab.run(70_000);
+        assertThat(Lab.knows(server, "cars", "a")).isTrue();
+        assertThat(Lab.row(server, "sync_peers", device.peerKey().toString())).isNotNull();
+
+        server.jumpClock(-YEARS_MS);
+        lab.run(32 * 24 * HOUR_MS);
+        insert(server, "b"); // readers see a purge with the next commit
+        assertThat(Lab.knows(server, "cars", "a")).isFalse();
+    }
+
+    @Test
+    void a_peer_that_was_met_while_the_own_clock_was_behind_does_not_expire_at_the_correction() {
+        connect();
+        server.jumpClock(-YEARS_MS);
+        insert(server, "a");
+        lab.run(1_000);
+        device.die(false);
+        lab.run(1_000);
+        server.jumpClock(YEARS_MS);
+        lab.run(70_000);
+        assertThat(Lab.row(server, "sync_peers", device.peerKey().toString())).isNotNull();
+    }
+
+    @Test
+    void a_refused_deletion_outlives_its_lifetime_while_others_are_purged() {
+        connect();
+        insert(device, "refused");
+        insert(device, "other");
+        lab.write(device, t -> Lab.delete(t, "cars", "other"));
+        lab.run(1_000);
+        server.jumpClock(-YEARS_MS);
+        lab.write(device, t -> Lab.delete(t, "cars", "refused"));
+        lab.run(1_000);
+        device.jumpClock(9 * 24 * HOUR_MS);
+        lab.run(70_000);
+        insert(device, "new");
+        assertThat(Lab.knows(device, "cars", "other")).isFalse();
+        assertThat(Lab.knows(device, "cars", "refused")).isTrue();
+    }
+
     private static void increment(Transaction transaction, long by) {
         transaction.update(
                 "cars",
@@ -174,6 +225,8 @@ class WrongClockTest extends DegradationScene {
     @Test
     void what_a_server_wrote_with_its_date_ahead_reaches_the_device_after_the_correction() {
         connect();
+        lab.start(lab.peer(false), List.of(server)); // acknowledges everything, and wants nothing
+        lab.run(1_000);
         server.jumpClock(YEARS_MS);
         insert(server, "misdated");
         lab.run(1_000);

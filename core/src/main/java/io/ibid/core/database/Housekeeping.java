@@ -42,6 +42,13 @@ final class Housekeeping {
     private void run() {
         ParameterValues values = database.parameters().current();
         timers.after(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS, this::run);
+        if (database.sync().doubtsClock()) {
+            LOG.warn(
+                    "The clock here is more than {} days ahead of the last time that any remote peer has shown. No tombstone and no peer"
+                            + " expires until the clock is corrected or a peer with the same date connects",
+                    StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.value() / DAY_MS);
+            return;
+        }
         database.sync().forgetPartners(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
         if (!walking) {
             walking = true;
@@ -61,7 +68,10 @@ final class Housekeeping {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 LOG.warn("Forgetting expired tombstones stopped for today: {}", cause.getMessage());
                 walking = false;
-            } else if (reaper.isDone()) {
+                return;
+            }
+            database.sync().purged(reaper.lastPurged());
+            if (reaper.isDone()) {
                 if (reaper.reaped() > 0) {
                     LOG.info("{} expired tombstones were forgotten", reaper.reaped());
                 }

@@ -147,23 +147,16 @@ final class Partners {
     }
 
     /** The row may be older than the documents: some of those that it lists may have been evicted since. */
-    private SetAside restore(Acknowledgement row, Published opened) {
+    private static SetAside restore(Acknowledgement row, Published opened) {
         SetAside saved;
         try {
-            saved = SetAside.decode(row.setAside(), row.commit());
+            saved = SetAside.decode(row);
         } catch (MalformedException e) {
             log.warn(
                     "the documents set aside for {} cannot be read, so the next session compares all documents: {}",
                     PeerKey.of(row.peerKey()),
                     e.getMessage());
             return SetAside.NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
-        }
-        if (SetAside.predatesRefusals(row.setAside())) {
-            saved = saved.withClock(row.lastMetMs());
-            if (HybridClock.isFarAhead(opened.image().head().hlc(), env.clock().wallMs())) {
-                // The version that wrote the row took its misdated changes for synced.
-                saved = saved.withOutgoing(saved.outgoing().withUnlisted(0));
-            }
         }
         return saved.withOutgoing(
                 saved.outgoing().without(gone(saved.outgoing().documents().keySet(), opened)));

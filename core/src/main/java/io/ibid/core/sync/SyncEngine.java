@@ -16,6 +16,7 @@ import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.direction.Deliveries;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
@@ -217,7 +218,17 @@ public final class SyncEngine {
     public Reaper.Guard forgettable() {
         long delivered =
                 sessions.stream().mapToLong(Session::deliveredUpTo).min().orElse(Long.MAX_VALUE);
-        return new Forgettable(delivered, partners.anchor(), access.scopes(), ablation);
+        return new Forgettable(delivered, partners.anchor(), degradations, access.scopes(), ablation);
+    }
+
+    /** These tombstones were purged, so nobody waits for them any more. */
+    public void purged(List<DocumentKey> tombstones) {
+        partners.purged(tombstones);
+    }
+
+    /** Whether the wall clock is so far ahead of all that remote peers have shown that nothing should expire by it. */
+    public boolean doubtsClock() {
+        return partners.doubtsClock();
     }
 
     /** Forgets partners without a session for so many milliseconds. */

@@ -106,8 +106,6 @@ public enum StoreThreshold implements Threshold {
     CLOCK_DOUBTED_AHEAD_MS(Range.limit(550 * 24 * 3_600_000L)),
     /** How much time a lease takes in advance. */
     CLOCK_LEASE_MS(Range.tunable(10_000, 1, 100)),
-    /** Earlier epochs whose misdated events the store recognizes as its own. */
-    REDATED_EPOCHS(Range.limit(1_000)),
     /** The size of the records from which redating continues in another commit. */
     REDATING_COMMIT_BYTES(Range.tunable(1 << 20, 1, 200));
 

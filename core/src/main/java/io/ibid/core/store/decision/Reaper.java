@@ -48,7 +48,7 @@ public final class Reaper {
     @FunctionalInterface
     public interface Guard {
         /** @param commit the commit of the tombstone here */
-        boolean mayForget(String collection, long commit);
+        boolean mayForget(DocumentKey key, long commit);
     }
 
     private static final long HOUR_MS = 3_600_000;
@@ -59,6 +59,7 @@ public final class Reaper {
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
     private byte @Nullable [] nextPurgeRecord = Keys.purgeRecords();
     private long reaped;
+    private List<DocumentKey> lastPurged = List.of();
 
     /** @param toldUpTo our own commit up to which the partner of a token was told of evictions */
     public Reaper(Rule rule, ToLongFunction<Token> toldUpTo) {
@@ -74,6 +75,11 @@ public final class Reaper {
     /** How many tombstones it has forgotten so far. */
     public long reaped() {
         return reaped;
+    }
+
+    /** The tombstones that the last step purges. */
+    public List<DocumentKey> lastPurged() {
+        return lastPurged;
     }
 
     /** The next part. */
@@ -92,6 +98,7 @@ public final class Reaper {
             nextPurgeRecord = expiredPurgeRecords(head, nextPurgeRecord, removals);
         }
         reaped += tombstones.size();
+        lastPurged = tombstones.stream().map(Change.Evict::key).toList();
         long chainFrom = Math.max(0, head.commitId() - rule.chainCommitsKept);
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
@@ -130,7 +137,7 @@ public final class Reaper {
                 if (record == null || !record.isTombstone()) {
                     throw Corruption.of(cursor.key(), "there is no tombstone of it", null);
                 }
-                if (guard.mayForget(key.collection(), record.commit())) {
+                if (guard.mayForget(key, record.commit())) {
                     Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
                             .afterForgetting(
                                     record.vv(), head.actor(image.identity().epoch()))

@@ -20,8 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Rewrites documents that this store wrote while its clock was ahead, with times of the corrected clock ({@link Redating}). The caller
@@ -33,16 +32,12 @@ public final class RedatingDecision {
     private final Head head;
     private final Image image;
     private final RecordWriter writer;
-    private final SortedSet<Actor> ownActors = new TreeSet<>();
+    private final SortedMap<Actor, Boolean> isEpochActor = new TreeMap<>();
 
     private RedatingDecision(Head head) {
         this.head = head;
         this.image = head.image().withNames(head.image().names().overlay());
         this.writer = new RecordWriter(image.names(), image.ablation());
-        long epoch = image.identity().epoch();
-        for (long earlier = StoreThreshold.REDATED_EPOCHS.cap(epoch); earlier >= 0; earlier--) {
-            ownActors.add(head.actor(epoch - earlier));
-        }
     }
 
     /**
@@ -78,9 +73,9 @@ public final class RedatingDecision {
         VersionVector vv = record.vv();
         long presentHlc = earliestHlc;
         for (int i = 0; i < vv.size(); i++) {
-            boolean isOwn = ownActors.contains(vv.actor(i))
-                    || (stub.lineage() != null && stub.lineage().actor().equals(vv.actor(i)));
-            presentHlc = isOwn ? presentHlc : HybridClock.max(presentHlc, vv.hlc(i));
+            if (Long.compareUnsigned(vv.hlc(i), presentHlc) > 0 && !isOwn(vv.actor(i), stub)) {
+                presentHlc = vv.hlc(i);
+            }
         }
         if (!HybridClock.isFarAhead(vv.maxHlc(), HybridClock.milliseconds(presentHlc))) {
             return;
@@ -96,5 +91,19 @@ public final class RedatingDecision {
                 new Change.Evict(key, left),
                 left,
                 new Edited(key, image, record, encoded)));
+    }
+
+    private boolean isOwn(Actor actor, Stub stub) {
+        return (stub.lineage() != null && stub.lineage().actor().equals(actor))
+                || isEpochActor.computeIfAbsent(actor, this::isOfSomeEpoch);
+    }
+
+    private boolean isOfSomeEpoch(Actor actor) {
+        for (long epoch = image.identity().epoch(); epoch >= 0; epoch--) {
+            if (head.actor(epoch).equals(actor)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.partner;
 
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
@@ -23,27 +24,33 @@ import java.util.TreeMap;
  * @param incoming documents of the remote peer that we have refused or that it cannot send
  * @param heardReport the number of the remote peer's last REFUSED that {@code outgoing} takes into account
  * @param clockMs the latest time that the remote peer's wall clock has shown, which bounds what it can have accepted; 0 if unknown
+ * @param wasUnreported whether refusals went unreported in the last session, because one side was of the first release
  */
-public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs) {
-    public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0, 0);
+public record SetAside(
+        SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs, boolean wasUnreported) {
+    public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0, 0, false);
 
     /** Tells this layout from that of the first release, which begins with the length of a collection's name. */
     private static final int LAYOUT = 0;
 
     public SetAside withOutgoing(SetAsideList list) {
-        return new SetAside(list, incoming, heardReport, clockMs);
+        return new SetAside(list, incoming, heardReport, clockMs, wasUnreported);
     }
 
     public SetAside withIncoming(SetAsideList list) {
-        return new SetAside(outgoing, list, heardReport, clockMs);
+        return new SetAside(outgoing, list, heardReport, clockMs, wasUnreported);
     }
 
     public SetAside withHeardReport(long report) {
-        return new SetAside(outgoing, incoming, report, clockMs);
+        return new SetAside(outgoing, incoming, report, clockMs, wasUnreported);
+    }
+
+    public SetAside withUnreported(boolean isUnreported) {
+        return new SetAside(outgoing, incoming, heardReport, clockMs, isUnreported);
     }
 
     public SetAside withClock(long shownMs) {
-        return new SetAside(outgoing, incoming, heardReport, Math.max(clockMs, shownMs));
+        return new SetAside(outgoing, incoming, heardReport, Math.max(clockMs, shownMs), wasUnreported);
     }
 
     /**
@@ -66,7 +73,8 @@ public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardR
                 due.put(touch.key(), new SetAsideList.Entry(listed.reason(), 0));
             }
         }
-        return new SetAside(outgoing.without(evicted), incoming.without(arrived).with(due), heardReport, clockMs);
+        return new SetAside(
+                outgoing.without(evicted), incoming.without(arrived).with(due), heardReport, clockMs, wasUnreported);
     }
 
     /** Looks the listed documents up, which is less work than reading all that a large commit has touched. */
@@ -86,34 +94,30 @@ public record SetAside(SetAsideList outgoing, SetAsideList incoming, long heardR
         ByteWriter out = new ByteWriter(16).u8(LAYOUT).varint(heardReport);
         outgoing.write(out);
         incoming.write(out);
-        return out.varint(clockMs).toByteArray();
-    }
-
-    /** Whether the bytes were written by a version that heard of no refusals. */
-    public static boolean predatesRefusals(byte[] bytes) {
-        return bytes.length == 0 || bytes[0] != LAYOUT;
+        return out.varint(clockMs).u8(wasUnreported ? 1 : 0).toByteArray();
     }
 
     /**
-     * Reads what {@link #encode} or the first release wrote.
+     * Reads what {@link #encode} or the first release wrote into the row.
      *
-     * @param acknowledged the commit in the same row
      * @throws MalformedException when neither did
      */
-    public static SetAside decode(byte[] bytes, long acknowledged) {
+    public static SetAside decode(Acknowledgement row) {
+        byte[] bytes = row.setAside();
         ByteReader in = new ByteReader(bytes);
-        if (predatesRefusals(bytes)) {
+        if (bytes.length == 0 || bytes[0] != LAYOUT) {
             SortedMap<DocumentKey, SetAsideList.Entry> oversized = new TreeMap<>();
             while (in.remaining() > 0) {
                 DocumentKey key = SetAsideCodec.readKey(in);
-                long mark = Math.min(acknowledged, in.varint() - 1);
+                long mark = Math.min(row.commit(), in.varint() - 1);
                 oversized.put(key, new SetAsideList.Entry(SetAsideReason.TOO_LARGE, mark));
             }
-            return NONE.withOutgoing(SetAsideList.EMPTY.with(oversized));
+            return new SetAside(SetAsideList.EMPTY.with(oversized), SetAsideList.EMPTY, 0, row.lastMetMs(), true);
         }
         in.u8();
         long heardReport = in.varint();
-        SetAside decoded = new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport, in.varint());
+        SetAside decoded =
+                new SetAside(SetAsideList.read(in), SetAsideList.read(in), heardReport, in.varint(), in.varint(1) == 1);
         in.expectEnd();
         return decoded;
     }

@@ -54,6 +54,16 @@ final class IncomingSetAside {
         }
     }
 
+    /**
+     * Whether this is the first session with reports after sessions without. The sender takes for delivered what was refused in those,
+     * and only a reconciliation brings it again. Asked once in a session.
+     */
+    boolean beginsReports() {
+        boolean wasUnreported = ledger.current().wasUnreported();
+        ledger.update(ledger.current().withUnreported(!partner.reportsRefusals()));
+        return wasUnreported && partner.reportsRefusals();
+    }
+
     /** The number of the next report, for a unit that is about to be decided. */
     long nextReport() {
         return ledger.lastReport() + 1;

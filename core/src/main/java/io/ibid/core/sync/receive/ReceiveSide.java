@@ -161,6 +161,9 @@ public final class ReceiveSide {
         }
         forget();
         comparison.plan();
+        if (setAside.beginsReports()) {
+            comparison.hasten();
+        }
         host.changed();
     }
 
