@@ -158,6 +158,23 @@ class StalePeerTest extends SessionScene {
                 .containsExactly("red", "blue", "green");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_server_that_is_restored_from_a_backup_gets_back_what_only_the_device_has(boolean isNoticedAtOpen) {
+        leaveForFortyDays(false);
+        PowerCutStorage backup = server.disk().copy(7);
+        lab.start(device, List.of(server), CARS);
+        lab.run(10_000);
+        server.die(false);
+        lab.run(1_000);
+
+        server.restore(backup, isNoticedAtOpen);
+        lab.start(server, List.of());
+        lab.run(30_000);
+
+        assertRepaired(server, device);
+    }
+
     @Test
     void a_document_that_the_server_has_evicted_is_not_taken_for_deleted() {
         leaveForFortyDays(false);
