@@ -1,11 +1,8 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.SeenKeys;
-import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
