@@ -18,7 +18,7 @@ public enum StoreThreshold implements Threshold {
     KEPT_FIELD_REMOVALS(Range.tunable(16, 0, 3)),
     /** A document purges the markers of fields that were removed longer ago. */
     KEPT_FIELD_REMOVAL_MS(Range.tunable(24 * 3_600_000L, 10, 5_000)),
-    /** With more stubs of evicted documents, the store starts a new actor epoch and drops them all. */
+    /** With more stubs of evicted documents, the store starts a new actor epoch, which drops them. */
     EVICTION_STUBS(Range.tunable(10_000, 1, 20)),
     /** From this many actors on, the store avoids becoming another actor of a document. */
     CROWDED_DOCUMENT_ACTORS(Range.limit(32)),
