@@ -12,10 +12,13 @@ import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SCAN_TURN_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 import static io.ibid.core.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
 import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static io.ibid.core.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +43,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +77,8 @@ final class ServerThresholdTest {
         aStalledRequestIsClosed();
         loginsAreBoundedAndExpire();
         remoteQueriesAreBounded();
+        aBusyServerDelaysADeviceAndLosesNothing();
+        scansOfAnyPaceGiveAllRows();
         assertThatThrownBy(() -> withTuning(production, () -> ApiKey.of("short")))
                 .hasMessageContaining("16 characters");
 
@@ -241,6 +247,38 @@ final class ServerThresholdTest {
 
     private static CompletableFuture<HttpResponse<String>> start(TestServer server, String statement) {
         return server.client.sendAsync(server.post(statement).build(), BodyHandlers.ofString());
+    }
+
+    private void aBusyServerDelaysADeviceAndLosesNothing() throws Exception {
+
+        CompletableFuture<Consumer<Boolean>> approval = new CompletableFuture<>();
+        try (Tuning.Scope scope = production.with(WEBSOCKET_QUEUED_FRAMES, 1).install();
+                RealServer server = new RealServer(directory.resolve("busy"))) {
+            // The server does not read from a connection until it is approved.
+            server.database.askBeforeConnecting((peer, transport, metadata, answer) -> approval.complete(answer));
+            try (OpenDatabase device = deviceOf(server)) {
+                for (int i = 0; !approval.isDone() || !coverage.wasCrossed(WEBSOCKET_QUEUED_FRAMES); i++) {
+                    device.subscribe("SELECT * FROM c" + i, Value.Struct.EMPTY);
+                    Thread.sleep(20);
+                }
+                insert(device, "late", "arrived");
+                server.database.askBeforeConnecting(null);
+                approval.join().accept(true);
+                await(() -> server.execute("SELECT * FROM notes").body().contains("arrived"));
+            }
+        }
+    }
+
+    private void scansOfAnyPaceGiveAllRows() throws Exception {
+        for (long[] paceMs : new long[][] {{60_000, 0}, {0, 60_000}, {0, 0}}) {
+            try (TestServer server = new TestServer(
+                    directory, production.with(HTTP_SHORT_SCAN_MS, paceMs[0]).with(HTTP_SCAN_TURN_MS, paceMs[1]))) {
+                assertThat(((Value.Array) TestServer.envelope(server.execute("ROWS 200 1"))
+                                        .get("items"))
+                                .elements())
+                        .hasSize(200);
+            }
+        }
     }
 
     private void aStalledRequestIsClosed() throws IOException {
