@@ -8,6 +8,7 @@ import io.ibid.DittoQueryResult;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSyncSubscription;
 import io.ibid.DittoTransaction;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -66,7 +67,12 @@ final class App {
 
     /** For the rest of the process's life. */
     void shrinkThresholds(long seed) {
-        Tuning.tiny(seed).install();
+        tinyTuning(seed).install();
+    }
+
+    /** The tiniest sort would scan a thousand documents once for each row, which takes minutes. */
+    static Tuning tinyTuning(long seed) {
+        return Tuning.tiny(seed).with(QueryThreshold.INDEX_SORT_BYTES, 16 << 10);
     }
 
     void open(String folder) {

@@ -4,7 +4,6 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What a statement answers, in the model or in a peer. */
 sealed interface Outcome extends Serializable {
@@ -44,7 +43,6 @@ sealed interface Outcome extends Serializable {
     }
 
     private static List<?> excerpt(List<?> all, int from) {
-        Stream<?> rest = all.stream().skip(from);
-        return rest.limit(2).toList();
+        return all.subList(from, Math.min(all.size(), from + 2));
     }
 }

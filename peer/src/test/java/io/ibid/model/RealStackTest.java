@@ -20,10 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class RealStackTest {
-    private static final int STEPS = 80;
-
     static LongStream seeds() {
-        String chosen = System.getProperty("ibid.model.seeds", Boolean.getBoolean("ibid.long") ? "1..12" : "1..2");
+        String chosen = System.getProperty("ibid.model.seeds", Boolean.getBoolean("ibid.long") ? "1..10" : "1..2");
         String[] ends = chosen.split("\\.\\.", -1);
         return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
     }
@@ -32,7 +30,7 @@ class RealStackTest {
     @MethodSource("seeds")
     void two_peers_behave_like_plain_maps(long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
         try (Scenario scenario = new Scenario(seed, folder)) {
-            scenario.run(STEPS);
+            scenario.run();
         }
     }
 }

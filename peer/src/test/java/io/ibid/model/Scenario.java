@@ -54,34 +54,34 @@ final class Scenario implements AutoCloseable {
         drafts = new ModelCollection("drafts", new Workload(random, "drafts", 4, divisor), ann);
         collections = List.of(synced.getFirst(), synced.getLast(), drafts);
 
-        weigh(24, () -> execute(pick(collections)));
-        weigh(5, () -> executeWithoutWaiting(pick(collections)));
-        weigh(12, () -> transact(pick(collections)));
-        weigh(16, () -> query(pick(collections)));
-        weigh(6, () -> changeIndex(pick(collections)));
-        weigh(4, () -> observe(pick(collections)));
-        weigh(2, this::evictDrafts);
-        weigh(2, () -> evictOnFollower(pick(synced)));
-        weigh(1, () -> evictOnWriter(pick(synced)));
-        weigh(3, () -> resubscribe(pick(synced)));
-        weigh(2, () -> swapRoles(pick(synced)));
-        weigh(4, () -> settle(pick(synced)));
-        weigh(2, () -> goOffline(pick(peers)));
-        weigh(2, () -> reopen(pick(peers)));
-        weigh(1, () -> kill(pick(peers)));
-        weigh(2, () -> killInMidStatement(pick(collections)));
+        addStep(14, () -> execute(pick(collections)));
+        addStep(4, () -> executeWithoutWaiting(pick(collections)));
+        addStep(10, () -> transact(pick(collections)));
+        addStep(10, () -> query(pick(collections)));
+        addStep(4, () -> changeIndex(pick(collections)));
+        addStep(3, () -> observe(pick(collections)));
+        addStep(2, this::evictDrafts);
+        addStep(2, () -> evictOnFollower(pick(synced)));
+        addStep(1, () -> evictOnWriter(pick(synced)));
+        addStep(3, () -> resubscribe(pick(synced)));
+        addStep(1, () -> swapRoles(pick(synced)));
+        addStep(3, () -> settle(pick(synced)));
+        addStep(2, () -> goOffline(pick(peers)));
+        addStep(1, () -> reopen(pick(peers)));
+        addStep(1, () -> kill(pick(peers)));
+        addStep(1, () -> killInMidStatement(pick(collections)));
     }
 
-    private void weigh(int weight, Runnable step) {
-        steps.addAll(Collections.nCopies(weight, step));
+    private void addStep(int times, Runnable step) {
+        steps.addAll(Collections.nCopies(times, step));
     }
 
-    void run(int stepCount) {
+    /** Takes all steps, in an order that the seed decides. */
+    void run() {
         try {
             start();
-            for (int i = 0; i < stepCount; i++) {
-                pick(steps).run();
-            }
+            Collections.shuffle(steps, random);
+            steps.forEach(Runnable::run);
             finish();
         } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(report(failure), failure);
@@ -195,11 +195,17 @@ final class Scenario implements AutoCloseable {
         collection.compare();
     }
 
+    /** Evicts changes that have not synced yet, too. They must reach the follower all the same, and return from there. */
     private void evictOnWriter(SyncedCollection collection) {
         replicateFully(collection);
+        goOffline(collection.writer);
+        execute(collection, List.of(collection.workload.updateAll()));
         Operation eviction = collection.workload.evict();
-        note("%s executes %s and waits for the documents to return", collection.writer, eviction.statement());
-        collection.evictOnWriter(eviction);
+        note("%s executes %s", collection.writer, eviction.statement());
+        collection.after(List.of(eviction), List.of(collection.writer.execute(eviction.statement())));
+        note("%s reconnects and waits for the documents to return", collection.writer);
+        connect();
+        collection.awaitEvictedOnWriter();
         collection.compare();
     }
 
@@ -365,7 +371,7 @@ final class Scenario implements AutoCloseable {
                             .toList()));
         }
         lines.replaceAll(line -> line.replace(Workload.LONG_PREFIX, "x…x").replaceAll("(?<=^.{600}).+", "…"));
-        lines.add("Thresholds: " + (hasTinyThresholds ? Tuning.tiny(seed) : Tuning.production()));
+        lines.add("Thresholds: " + (hasTinyThresholds ? App.tinyTuning(seed) : Tuning.production()));
         return String.join("\n", lines);
     }
 

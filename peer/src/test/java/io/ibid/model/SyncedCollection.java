@@ -18,7 +18,7 @@ final class SyncedCollection extends ModelCollection {
     private enum Phase {
         /** The follower shows one of the versions. */
         STREAMING,
-        /** The follower has evicted documents or changed its subscription. Nothing is promised until it has settled. */
+        /** A peer has evicted documents, or the subscription has changed. Nothing is promised until the follower has settled. */
         BACKFILLING
     }
 
@@ -65,9 +65,9 @@ final class SyncedCollection extends ModelCollection {
         follower.require(eviction);
     }
 
-    /** Evicts on the writer, and waits until the documents have come back from the follower, which must have them all. */
-    void evictOnWriter(Operation eviction) {
-        after(List.of(eviction), List.of(writer.execute(eviction.statement())));
+    /** Waits until the documents that the writer has evicted are back. The follower must subscribe to all. */
+    void awaitEvictedOnWriter() {
+        phase = Phase.BACKFILLING;
         await(name + " at " + writer, () -> difference(writer, Operation.outlines(name, Condition.ALL)));
     }
 
