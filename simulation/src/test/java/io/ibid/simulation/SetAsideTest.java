@@ -90,6 +90,18 @@ class SetAsideTest extends DegradationScene {
     }
 
     @Test
+    void evicting_a_document_that_is_refused_for_its_time_clears_it() {
+        connect();
+        device.jumpClock(YEARS_MS);
+        insert(device, "far");
+        lab.run(2_000);
+        assertThat(degradations(server)).containsExactly("incoming far timestampTooFarAhead");
+        lab.write(device, t -> Lab.evict(t, "cars", "far"));
+        lab.run(2_000);
+        assertNothingIsSetAside();
+    }
+
+    @Test
     void deleting_a_document_that_the_receiver_never_accepted_clears_it() {
         refuseSecret();
         lab.write(device, t -> Lab.delete(t, "cars", "secret"));

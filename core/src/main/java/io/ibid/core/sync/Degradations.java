@@ -13,8 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code system:sync_degradations}: the documents that do not sync, by remote peer. Changed on the loop, read by any thread. */
@@ -25,20 +23,9 @@ public final class Degradations implements SystemCollection {
 
     private final PeerKey self;
     private volatile SortedMap<PeerKey, SetAside> byPeer = Collections.emptySortedMap();
-    private volatile List<Supplier<List<Value.Struct>>> otherSources = List.of();
 
     Degradations(PeerKey self) {
         this.self = self;
-    }
-
-    /** Adds rows that concern no single remote peer. Any thread may call the source. */
-    public void add(Supplier<List<Value.Struct>> source) {
-        otherSources = Stream.concat(otherSources.stream(), Stream.of(source)).toList();
-    }
-
-    /** The row of a document that this store sends to nobody. */
-    public Value.Struct row(DocumentKey key, String reason, String detail) {
-        return row(key, reason, detail, true, null);
     }
 
     /** Only remote peers with which something does not sync. */
@@ -55,21 +42,15 @@ public final class Degradations implements SystemCollection {
         }
     }
 
-    /** Why the remote peer has not got the document, although its acknowledgement may have passed it; null when it is not set aside. */
-    public @Nullable SetAsideReason reason(PeerKey peer, DocumentKey key) {
-        SetAsideList.Entry entry =
-                byPeer.getOrDefault(peer, SetAside.NONE).outgoing().documents().get(key);
-        return entry == null ? null : entry.reason();
-    }
-
-    /** Whether the document is set aside for some remote peer. */
-    public boolean isSetAside(DocumentKey key) {
-        return byPeer.values().stream().anyMatch(setAside -> setAside.outgoing().contains(key));
-    }
-
     /** Whether some remote peer has refused the document only for its timestamp, and will accept it later. */
-    public boolean isAwaited(DocumentKey key) {
-        return byPeer.keySet().stream().anyMatch(peer -> reason(peer, key) == SetAsideReason.CLOCK);
+    boolean isAwaited(DocumentKey key) {
+        for (SetAside setAside : byPeer.values()) {
+            SetAsideList.Entry entry = setAside.outgoing().documents().get(key);
+            if (entry != null && entry.reason() == SetAsideReason.CLOCK) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -84,7 +65,7 @@ public final class Degradations implements SystemCollection {
             addRows(rows, setAside.outgoing(), true, peer);
             addRows(rows, setAside.incoming(), false, peer);
         });
-        otherSources.forEach(source -> rows.addAll(source.get()));
+
         return rows;
     }
 
@@ -98,11 +79,11 @@ public final class Degradations implements SystemCollection {
     }
 
     private Value.Struct row(
-            @Nullable DocumentKey key, String reason, String detail, boolean isOutgoing, @Nullable PeerKey peer) {
+            @Nullable DocumentKey key, String reason, String detail, boolean isOutgoing, PeerKey peer) {
         String direction = isOutgoing ? "outgoing" : "incoming";
-        Value remote = peer == null ? Value.NULL : Value.of(peer.toString());
+        Value remote = Value.of(peer.toString());
         Value own = Value.of(self.toString());
-        String id = direction + "/" + (peer == null ? reason : peer)
+        String id = direction + "/" + peer
                 + (key == null
                         ? ""
                         : "/" + key.collection() + "/" + Json.write(key.id().value()));
