@@ -91,6 +91,16 @@ public final class SpanRange {
         return Arrays.copyOf(end, last + 1);
     }
 
+    /** @param key of an entry in the range that has no cut value */
+    public SpanRange startingAt(byte[] key) {
+        return new SpanRange(key, to, key, wholeTo);
+    }
+
+    /** @param key of an entry in the range that has no cut value */
+    public SpanRange endingBefore(byte[] key) {
+        return new SpanRange(from, key, wholeFrom, key);
+    }
+
     /** The least stored key that may be in it. */
     public byte[] from() {
         return from;

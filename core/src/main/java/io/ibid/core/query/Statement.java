@@ -234,8 +234,9 @@ public final class Statement {
                 default -> throw new AssertionError(program);
             };
         } catch (RuntimeException failure) {
-            scope.releaseMemory();
             throw execution.told(failure);
+        } finally {
+            scope.releaseMemory();
         }
     }
 

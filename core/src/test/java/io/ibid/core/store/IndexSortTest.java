@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.Target;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Value;
@@ -63,6 +65,72 @@ public class IndexSortTest {
     }
 
     @Test
+    void descending_order_with_many_ties_does_not_sort_again_in_a_transaction() {
+        fill(300, i -> "\"s\":\"" + ALIKE + (2_000 - i / 3) + "\"");
+        Steps limits = new Steps(1 << 30);
+
+        store.transact(tx -> {
+            run(tx, "INSERT INTO cars DOCUMENTS ({'_id': -1})", new Steps(1 << 30));
+            assertThat(run(tx, BY_INDEX + " DESC", limits)).isEqualTo(numbers(300));
+        });
+        assertThat(limits.steps).isLessThan(5 * 300);
+    }
+
+    /** Scans remember the written entries that they have skipped; rollbacks, long values and other spans must not confuse them. */
+    @Test
+    void a_transaction_that_drains_an_index_reads_what_a_scan_reads() {
+        Random random = new Random(1);
+        fill(
+                40,
+                i -> "\"s\":"
+                        + switch (random.nextInt(6)) {
+                            case 0 -> "\"" + ALIKE + random.nextInt(3) + "\"";
+                            case 1 -> "{\"x\":1}";
+                            default -> "\"" + (char) ('u' + random.nextInt(6)) + "\"";
+                        });
+        List<String> conditions = List.of("s > 'a'", "s > 'v'", "s <= 'y'", "s = 'w'", "_id >= 0");
+        for (int round = 0; round < 12; round++) {
+            String from = round % 2 == 0 ? "cars" : "COLLECTION cars (s REGISTER)";
+            Transaction tx = store.store.head().transaction(store.settings);
+            for (int step = 0; step < 30; step++) {
+                String rest = " WHERE " + conditions.get(random.nextInt(conditions.size())) + " ORDER BY s"
+                        + (random.nextBoolean() ? "" : " DESC") + " LIMIT 2";
+                String select = "SELECT _id FROM " + from + " USE INDEX '%s'" + rest;
+                List<Long> first = run(tx, select.formatted(""), new Steps(1 << 30));
+                assertThat(run(tx, select.formatted("i"), new Steps(1 << 30)))
+                        .as(select)
+                        .isEqualTo(first);
+                tx.savepoint();
+                for (long id : first) {
+                    String write = random.nextBoolean() ? "DELETE FROM cars" : "UPDATE cars SET s = " + step;
+                    run(tx, write + " WHERE _id = " + id, new Steps(1 << 30));
+                }
+                if (random.nextInt(3) == 0) {
+                    run(tx, select.formatted("i"), new Steps(1 << 30));
+                    tx.rollbackToSavepoint();
+                }
+            }
+        }
+    }
+
+    @Test
+    void a_mutation_that_ends_in_an_error_of_the_jvm_leaves_nothing_reserved() {
+        fill(20, i -> "\"s\":1");
+        Steps limits = new Steps(1 << 30) {
+            @Override
+            public void check() {
+                if (availableBytes() < 1 << 30) {
+                    throw new StackOverflowError();
+                }
+            }
+        };
+
+        assertThatThrownBy(() -> store.transact(tx -> run(tx, "UPDATE cars SET n = 1 RETURNING _id", limits)))
+                .isInstanceOf(StackOverflowError.class);
+        assertThat(limits.availableBytes()).isEqualTo(1 << 30);
+    }
+
+    @Test
     void the_scan_before_the_first_row_can_be_cancelled() {
         fill(200, i -> "\"s\":\"" + ALIKE + i + "\"");
         Steps limits = new Steps(1 << 30);
@@ -110,14 +178,25 @@ public class IndexSortTest {
         try (Published snapshot = store.store.published();
                 Result result = Statement.prepare(text, StatementOptions.FLEXIBLE)
                         .execute(snapshot.source(ReadSettings.SHOWN), Value.Struct.EMPTY, limits)) {
-            return result.rest().stream()
-                    .map(row -> ((Value.Int) row.value().get("_id")).value())
-                    .toList();
+            return ids(result);
         }
     }
 
+    private static List<Long> run(Target transaction, String text, Limits limits) {
+        try (Result result =
+                Statement.prepare(text, StatementOptions.FLEXIBLE).execute(transaction, Value.Struct.EMPTY, limits)) {
+            return ids(result);
+        }
+    }
+
+    private static List<Long> ids(Result result) {
+        return result.rest().stream()
+                .map(row -> ((Value.Int) row.value().get("_id")).value())
+                .toList();
+    }
+
     /** Counts checks, of which there is one for each document that a scan or a comparison reads. */
-    private static final class Steps implements Limits {
+    private static class Steps implements Limits {
         private long availableBytes;
         private long steps;
         private long stepsMax = Long.MAX_VALUE;

@@ -32,6 +32,8 @@ class TransactionScalingTest {
                 "UPDATE cars SET n = n + 1 WHERE _id = 0",
                 "UPDATE cars SET n = n + 1 WHERE k = 0",
                 "DELETE FROM cars WHERE k >= :i LIMIT 1",
+                "DELETE FROM cars WHERE k >= 0 ORDER BY k LIMIT 1",
+                "UPDATE cars SET k = -1 - k WHERE k >= 0 ORDER BY k DESC LIMIT 1",
                 "EVICT FROM cars WHERE k = :i",
                 "INSERT INTO cars SELECT COUNT(*) AS n FROM cars"
             })

@@ -350,7 +350,6 @@ public final class Execution {
             if (told != null) {
                 rows.add(told);
             }
-            scope.releaseMemory();
             return new FinishedResult(kind, rows, ids, scope.warnings());
         }
     }

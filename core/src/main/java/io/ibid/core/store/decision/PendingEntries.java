@@ -6,12 +6,14 @@ import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Found;
 import io.ibid.core.store.read.FoundRows;
 import io.ibid.core.store.read.MergedRows;
+import io.ibid.core.store.read.SnapshotSource;
 import io.ibid.core.store.read.StandingRows;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -19,6 +21,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ final class PendingEntries implements PendingTable.View {
     private final EntryFormat format;
     private final Typing typing;
     private final boolean hideHusks;
+    private final SkippedEntries skippedForwards = new SkippedEntries(false);
+    private final SkippedEntries skippedBackwards = new SkippedEntries(true);
 
     /** @param number unique among the entry views of the transaction */
     PendingEntries(
@@ -52,6 +57,10 @@ final class PendingEntries implements PendingTable.View {
 
     @Override
     public void replace(@Nullable Pending before, @Nullable Pending after) {
+        if (after == null) { // after a rollback the stored entry counts again
+            skippedForwards.clear();
+            skippedBackwards.clear();
+        }
         byte[] removed = entry(before);
         byte[] added = entry(after);
         if (Arrays.equals(removed, added)) {
@@ -77,13 +86,18 @@ final class PendingEntries implements PendingTable.View {
     }
 
     /** A span of the index as the transaction sees it now: these entries, and the stored ones of the documents that it has not written. */
-    FoundRows mergedWith(FoundRows stored, Span span, boolean reverse) {
+    FoundRows mergedWith(SnapshotSource base, Span span, boolean reverse, WorkLimits limits) {
+        SkippedEntries skipped = reverse ? skippedBackwards : skippedForwards;
+        FoundRows stored = base.found(format.shape(), span, skipped::narrow, reverse, typing, limits);
         SpanRange range = format.range(span);
         byte[] from = storage.entry(number, range.wholeFrom());
         byte[] to = range.isEmpty() ? from : storage.entry(number, range.wholeTo());
         Snapshot snapshot = storage.snapshot();
         Cursor entries = snapshot.scan(from, to, reverse);
-        return new MergedRows(new Unwritten(stored, snapshot), new Written(entries, snapshot), reverse);
+        return new MergedRows(
+                new Unwritten(stored, snapshot, key -> skipped.skipped(range, key)),
+                new Written(entries, snapshot),
+                reverse);
     }
 
     /** The documents of the entries. Owns the snapshot. */
@@ -119,8 +133,12 @@ final class PendingEntries implements PendingTable.View {
     private final class Unwritten implements FoundRows {
         private final FoundRows stored;
         private final Snapshot written;
+        private final Consumer<byte[]> skipped;
+        private boolean hasFoundRow;
 
-        Unwritten(FoundRows stored, Snapshot written) {
+        /** @param skipped is given the keys of the entries that are skipped before the first row */
+        Unwritten(FoundRows stored, Snapshot written, Consumer<byte[]> skipped) {
+            this.skipped = skipped;
             this.stored = stored;
             this.written = written;
         }
@@ -129,7 +147,11 @@ final class PendingEntries implements PendingTable.View {
         public boolean next() {
             while (stored.next()) {
                 if (written.get(storage.key(new DocumentKey(collection(), stored.id()))) == null) {
+                    hasFoundRow = true;
                     return true;
+                }
+                if (!hasFoundRow && !stored.isSortedInMemory()) {
+                    skipped.accept(stored.wholeKey());
                 }
             }
             return false;
@@ -153,6 +175,11 @@ final class PendingEntries implements PendingTable.View {
         @Override
         public Row row() {
             return stored.row();
+        }
+
+        @Override
+        public boolean isSortedInMemory() {
+            return stored.isSortedInMemory();
         }
 
         @Override

@@ -90,14 +90,14 @@ final class TransactionSource implements Source {
     @Override
     public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
         if (!pendings.touches(index.collection())) {
-            return base.found(index, span, reverse, typing, limits);
+            return base.scanIndex(index, span, reverse, typing, limits);
         }
         PendingStorage storage = pendings.flush();
         PendingEntries written = entries.computeIfAbsent(
                 new TypedIndex(index, typing),
                 unused -> pendings.attach(
                         new PendingEntries(image, storage, entries.size(), index, typing, hideHusks())));
-        return written.mergedWith(base.found(index, span, reverse, typing, limits), span, reverse);
+        return written.mergedWith(base, span, reverse, limits);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What statements read of one snapshot. Immutable; any thread. */
@@ -62,14 +63,21 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
 
     @Override
     public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
-        return found(index, span, reverse, typing, limits);
+        return found(index, span, UnaryOperator.identity(), reverse, typing, limits);
     }
 
-    public FoundRows found(IndexShape shape, Span span, boolean reverse, Typing typing, WorkLimits limits) {
+    /** @param narrowing selects the part of the span that is read */
+    public FoundRows found(
+            IndexShape shape,
+            Span span,
+            UnaryOperator<SpanRange> narrowing,
+            boolean reverse,
+            Typing typing,
+            WorkLimits limits) {
         Image image = snapshot.image();
         Index index = image.indexes().finished(shape);
         EntryReader reader = new EntryReader(image, index, settings, typing, limits);
-        SpanRange range = index.format().range(span);
+        SpanRange range = narrowing.apply(index.format().range(span));
         EntryRows entries = new EntryRows(snapshot, reader, range, reverse);
         return reader.isAffected()
                 ? new MergedRows(entries, StrayRows.open(reader, span, range, reverse), reverse)
