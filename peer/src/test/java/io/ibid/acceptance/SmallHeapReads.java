@@ -91,6 +91,24 @@ final class SmallHeapReads {
                     .hasMessageContaining("dql_total_memory_mb");
         }
         assertThat(rows("SELECT * FROM c LIMIT 100")).hasSize(100);
+        joinsCountARepeatedDocumentOnce();
+    }
+
+    private void joinsCountARepeatedDocumentOnce() throws Exception {
+        rows("INSERT INTO parts SELECT _id, 'k0' AS owner FROM c");
+        rows("CREATE INDEX by_owner ON parts (owner)");
+        for (String columns : List.of("*", "c.*")) {
+            String join = "SELECT " + columns + " FROM c JOIN parts ON parts.owner = c._id WHERE c._id = 'k0'";
+            try (DittoQueryResult result = ditto.store.execute(join)) {
+                assertThat(result.getItems().size()).isEqualTo(800);
+            }
+            BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+            try (DittoStoreObserver observer = ditto.getStore()
+                    .registerObserver(
+                            join, result -> sizes.add(result.getItems().size()))) {
+                assertThat(sizes.poll(WAIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(800);
+            }
+        }
     }
 
     private void statements() throws Exception {

@@ -176,8 +176,10 @@ public final class Observer implements AutoCloseable {
         try (Execution execution = evaluation.run()) {
             List<ResultRow> rows = execution.rest();
             long bytes = 0;
+            ResultRow previous = null;
             for (ResultRow row : rows) {
-                bytes += row.memoryBytes();
+                bytes += row.memoryBytes() - (previous == null ? 0 : row.sharedBytes(previous));
+                previous = row;
             }
             results.reserve(bytes);
             return new Delivery(delivered(rows, execution.warnings(), execution.commitId()), bytes);

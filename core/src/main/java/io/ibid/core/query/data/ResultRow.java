@@ -21,6 +21,13 @@ public interface ResultRow {
         return document == null ? Sizes.of(value()) : document.memoryBytes();
     }
 
+    /** The part of {@link #memoryBytes} that the row before it holds too: a join repeats its outer documents without copying them. */
+    @SuppressWarnings("ReferenceEquality") // the same object in the heap
+    default long sharedBytes(ResultRow previous) {
+        Row document = document();
+        return document != null && document == previous.document() ? document.memoryBytes() : 0;
+    }
+
     /** What tells the row from others, also in another result of the query; MISSING when only its content does. */
     default Value identity() {
         Row document = document();

@@ -74,8 +74,9 @@ final class SelectResult implements Result {
         long unreservedBytes = 0;
         try {
             for (ResultRow row = next(); row != null; row = next()) {
+                long sharedBytes = rows.isEmpty() ? 0 : row.sharedBytes(rows.getLast());
                 rows.add(row);
-                unreservedBytes += ROW_OVERHEAD_BYTES + row.memoryBytes();
+                unreservedBytes += ROW_OVERHEAD_BYTES + row.memoryBytes() - sharedBytes;
                 if (unreservedBytes >= STEP_BYTES) {
                     scope.limits.reserveResult(unreservedBytes);
                     unreservedBytes = 0;

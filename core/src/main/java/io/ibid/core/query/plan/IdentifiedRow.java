@@ -36,6 +36,11 @@ record IdentifiedRow(ResultRow row, Value.Struct identity) implements ResultRow 
     }
 
     @Override
+    public long sharedBytes(ResultRow previous) {
+        return previous instanceof IdentifiedRow other ? row.sharedBytes(other.row) : 0;
+    }
+
+    @Override
     public @Nullable Row document() {
         return null;
     }

@@ -55,6 +55,19 @@ final class JoinedRow implements ResultRow {
         return bytes;
     }
 
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the same object in the heap
+    public long sharedBytes(ResultRow previous) {
+        long bytes = 0;
+        if (previous instanceof JoinedRow other) {
+            for (int i = 0; i < documents.length; i++) {
+                Row document = documents[i];
+                bytes += document != null && document == other.documents[i] ? document.memoryBytes() : 0;
+            }
+        }
+        return bytes;
+    }
+
     /** It is made of several. */
     @Override
     public @Nullable Row document() {
