@@ -7,6 +7,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.partner.QueryKey;
 import io.ibid.core.sync.partner.ResumeToken;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Set;
@@ -171,13 +172,38 @@ final class Judgement {
         return process;
     }
 
+    /** Whether the process lists a document that the receiver refuses. Only a document that the world has locked may be listed. */
+    private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
+        boolean isRefusing = false;
+        for (SystemCollection collection : process.database().sync().systemCollections()) {
+            if (collection.name().equals("sync_degradations")) {
+                for (Value.Struct row : collection.rows()) {
+                    if (!(row.get("collection") instanceof Value.Text(String name))
+                            || !oracle.claims()
+                                    .isLocked(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
+                        throw new Violation("I4", "a document does not sync for no reason: " + row);
+                    }
+                    isRefusing |= row.get("receiverPeerKey")
+                            .equals(Value.of(receiver.peerKey().toString()));
+                }
+            }
+        }
+        return isRefusing;
+    }
+
     private void neighbours(SimulatedPeer supplier, SimulatedPeer receiver) {
         SimulatedPeer.Process process = processOf(supplier);
         try (Published has = process.database().published();
                 Published gets = processOf(receiver).database().published()) {
             oracle.caughtUp(supplier.number(), has, receiver.number(), gets);
             long acknowledged = acknowledged(process, receiver);
-            if (acknowledged != has.commitId()) {
+            if (isRefusing(process, receiver)) {
+                if (acknowledged >= has.commitId()) {
+                    throw new Violation(
+                            "I9",
+                            supplier.address() + " is synced with " + receiver.address() + ", which refuses a change");
+                }
+            } else if (acknowledged != has.commitId()) {
                 throw new Violation(
                         "I9",
                         supplier.address() + " is quiet at commit " + has.commitId() + " and " + receiver.address()

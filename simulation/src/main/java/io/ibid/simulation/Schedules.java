@@ -189,6 +189,7 @@ final class Schedules {
 
     /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */
     private static void zombie(Stage stage, boolean isLinkLost) {
+        stage.ignorePurgeRecords();
         stage.start(0, 1, 2);
         stage.put(1, "x");
         stage.await(() -> stage.shows(0, "x") && stage.shows(2, "x") && stage.isCaughtUp(2, 1));
@@ -232,6 +233,7 @@ final class Schedules {
 
     /** A document is deleted that a server has; the server hears of it only after more than a week. */
     private static void deletionWithoutServer(Stage stage, boolean isWithheld) {
+        stage.ignorePurgeRecords();
         stage.start(0, 1);
         stage.put(1, "x");
         stage.await(() -> stage.shows(0, "x") && stage.isCaughtUp(0, 1));

@@ -62,6 +62,9 @@ final class SimulatedPeer {
     /** From the next start on. */
     long stagingBytesMax = 8L << 30;
 
+    /** The {@code stale_peer_policy} from the next start on. */
+    String stalePeerPolicy = "QUARANTINE";
+
     /**
      * @param isServer whether it takes everything; else it takes what it subscribes
      */
@@ -222,6 +225,7 @@ final class SimulatedPeer {
                     standard.tombstoneTtlHours());
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("DITTO_INITIAL_SYNC", machine.showsDownloads() ? "PROGRESSIVE" : "STRICT");
+            parameters.put("DITTO_STALE_PEER_POLICY", stalePeerPolicy);
             if (isServer && machine.clockSkewMsMax() == 0) {
                 // Clocks of worlds are hours apart, and yet everybody must have everything in the end.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");

@@ -115,6 +115,11 @@ final class Stage {
         world.peers().forEach(peer -> peer.guard(new Forbidden(key(id), reader, peer.peerKey())));
     }
 
+    /** From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep a document deleted. */
+    void ignorePurgeRecords() {
+        world.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
+    }
+
     /** From everybody's next start on all may have everything. */
     void allow() {
         world.peers().forEach(peer -> peer.guard(Access.ALL));

@@ -52,7 +52,7 @@ class RuleTest {
             assertThat(report.violation()).as(report.toString()).isNull();
             said.addAll(report.messages());
         });
-        Worlds.run(1, 10, Climate.STORMY, 0, report -> said.addAll(report.messages()));
+        Worlds.run(1, 40, Climate.STORMY, 0, report -> said.addAll(report.messages()));
         assertThat(Worlds.unseen(said)).isEmpty();
     }
 

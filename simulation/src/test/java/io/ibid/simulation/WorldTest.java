@@ -71,6 +71,12 @@ class WorldTest {
         run(seed, seed);
     }
 
+    /** {@link SyncThresholdTest} has the storms. */
+    @Test
+    void worlds_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
+        run(0, 29, Climate.USUAL.tiny());
+    }
+
     @Test
     void a_hundred_storms_break_no_promise() {
         run(0, 99, Climate.STORMY);
