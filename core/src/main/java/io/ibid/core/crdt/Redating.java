@@ -1,6 +1,7 @@
 package io.ibid.core.crdt;
 
 import io.ibid.core.value.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -11,29 +12,32 @@ import java.util.TreeMap;
  * document reads and merges as if the clock had been right. That holds only while no other replica has any of these events. One use.
  */
 public final class Redating {
-    private final Document document;
     private final long presentHlc;
 
     /** The new time of each time that lies beyond the present. */
     private final SortedMap<Long, Long> times = new TreeMap<>(Long::compareUnsigned);
 
-    private Redating(Document document, long presentHlc) {
-        this.document = document;
+    private Redating(long presentHlc) {
         this.presentHlc = presentHlc;
     }
 
-    /** The document with all times beyond {@code presentHlc} moved to directly after it. The moved events are uncommitted. */
-    public static Document apply(Document document, long presentHlc) {
-        Redating redating = new Redating(document, presentHlc);
-        redating.copy(); // only collects the times
+    /**
+     * Plans to move all times beyond {@code presentHlc} to directly after it.
+     *
+     * @param versions of one document; an event that several of them have gets the same time in all
+     */
+    public static Redating of(List<Document> versions, long presentHlc) {
+        Redating redating = new Redating(presentHlc);
+        versions.forEach(redating::apply); // only collects the times
         long next = presentHlc;
         for (Map.Entry<Long, Long> time : redating.times.entrySet()) {
             time.setValue(++next);
         }
-        return redating.copy();
+        return redating;
     }
 
-    private Document copy() {
+    /** One of the versions, with the new times. The moved events are uncommitted. */
+    public Document apply(Document document) {
         Slots slots = new Slots(document.slots.size());
         for (int i = 0; i < document.slots.size(); i++) {
             slots.appendTrusted(document.slots.key(i), moved(document.slots.slot(i)));

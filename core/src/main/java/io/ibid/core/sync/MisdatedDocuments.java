@@ -61,7 +61,7 @@ final class MisdatedDocuments {
     void refused(List<Message.Refusal> refusals) {
         try (Published now = published.get()) {
             for (Message.Refusal refusal : refusals) {
-                Record record = degradations.isAwaited(refusal.key()) ? now.record(refusal.key()) : null;
+                Record record = degradations.isAwaited(refusal.key()) ? now.recordOrRetained(refusal.key()) : null;
                 if (record != null) {
                     refused.merge(
                             refusal.key(),

@@ -29,7 +29,6 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -158,12 +157,10 @@ final class Partners {
                     e.getMessage());
             return SetAside.NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
         }
-        return saved.withOutgoing(
-                saved.outgoing().without(gone(saved.outgoing().documents().keySet(), opened)));
-    }
-
-    private static List<DocumentKey> gone(Collection<DocumentKey> keys, Published now) {
-        return keys.stream().filter(key -> now.record(key) == null).toList();
+        SetAsideList outgoing = saved.outgoing();
+        return saved.withOutgoing(outgoing.without(outgoing.documents().keySet().stream()
+                .filter(key -> outgoing.isGone(key, opened))
+                .toList()));
     }
 
     private Known newcomer(Partner partner) {

@@ -10,20 +10,24 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites documents that this store wrote while its clock was ahead, with times of the corrected clock ({@link Redating}). The caller
+ * Rewrites documents and retained copies that this store wrote while its clock was ahead, with times of the corrected clock ({@link Redating}). The caller
  * vouches that no other store has the misdated events. Documents with future events of other stores are left alone.
  *
  * <p>One use; confined to the holder of the writer turn.
@@ -31,12 +35,13 @@ import java.util.TreeMap;
 public final class RedatingDecision {
     private final Head head;
     private final Image image;
+    private final RetainedDocuments retained;
     private final RecordWriter writer;
-    private final SortedMap<Actor, Boolean> isEpochActor = new TreeMap<>();
 
     private RedatingDecision(Head head) {
         this.head = head;
         this.image = head.image().withNames(head.image().names().overlay());
+        this.retained = new RetainedDocuments(image);
         this.writer = new RecordWriter(image.names(), image.ablation());
     }
 
@@ -55,11 +60,7 @@ public final class RedatingDecision {
         long bytes = 0;
         while (!documents.isEmpty() && !StoreThreshold.REDATING_COMMIT_BYTES.isReachedBy(bytes)) {
             Map.Entry<DocumentKey, Long> next = documents.pollFirstEntry();
-            Record record = image.record(next.getKey());
-            if (record != null) {
-                bytes += record.sizeBytes();
-                redate(record, HybridClock.max(hlc, next.getValue()), hlc, writes);
-            }
+            bytes += redate(next.getKey(), HybridClock.max(hlc, next.getValue()), hlc, writes);
         }
         return writes.isEmpty()
                 ? Change.NOTHING
@@ -67,43 +68,59 @@ public final class RedatingDecision {
                         hlc, writes, List.of(), head.effects(image.identity().epoch()));
     }
 
-    private void redate(Record record, long earliestHlc, long hlc, List<Change.DocumentChange> writes) {
-        DocumentKey key = record.key();
+    /** Redates a document together with its retained copy, so their events keep their order. Returns the bytes that it has read. */
+    private long redate(DocumentKey key, long earliestHlc, long hlc, List<Change.DocumentChange> writes) {
+        Record record = image.record(key);
+        Record copy = retained.get(key);
+        List<Record> versions = Stream.of(record, copy).filter(Objects::nonNull).toList();
+        long bytes = versions.stream().mapToLong(Record::sizeBytes).sum();
         Stub stub = Pending.load(image, key).stub();
-        VersionVector vv = record.vv();
-        long presentHlc = earliestHlc;
-        for (int i = 0; i < vv.size(); i++) {
-            if (Long.compareUnsigned(vv.hlc(i), presentHlc) > 0 && !isOwn(vv.actor(i), stub)) {
-                presentHlc = vv.hlc(i);
-            }
-        }
+        VersionVector vv = versions.stream().map(Record::vv).reduce(VersionVector.EMPTY, VersionVector::join);
+        long presentHlc = afterOtherStores(vv, stub, earliestHlc);
         if (!HybridClock.isFarAhead(vv.maxHlc(), HybridClock.milliseconds(presentHlc))) {
-            return;
+            return bytes;
         }
-        Document redated = Redating.apply(record.document(), presentHlc);
-        Encoded encoded = writer.encode(redated, Arrivals.PENDING, hlc);
+        Redating redating = Redating.of(versions.stream().map(Record::document).toList(), presentHlc);
         // The old times count as forgotten events, so the next write takes a new actor. It then survives even a copy
         // with the old times.
-        Stub left = stub.afterForgetting(vv, head.actor(image.identity().epoch()));
-        writes.add(new Change.Write(
-                key,
-                () -> redated.extract(Known.NOTHING),
-                new Change.Evict(key, left),
-                left,
-                new Edited(key, image, record, encoded)));
+        Stub left =
+                stub.afterForgetting(vv, head.actor(image.identity().epoch())).withCopy(null);
+        Change.Evict evict = new Change.Evict(
+                key, left, copy == null ? null : edited(key, null, redating.apply(copy.document()), hlc));
+        if (record == null) {
+            writes.add(evict);
+        } else {
+            Document redated = redating.apply(record.document());
+            writes.add(new Change.Write(
+                    key, () -> redated.extract(Known.NOTHING), evict, left, edited(key, record, redated, hlc)));
+        }
+        return bytes;
     }
 
-    private boolean isOwn(Actor actor, Stub stub) {
-        return (stub.lineage() != null && stub.lineage().actor().equals(actor))
-                || isEpochActor.computeIfAbsent(actor, this::isOfSomeEpoch);
+    private Edited edited(DocumentKey key, @Nullable Record before, Document after, long hlc) {
+        return new Edited(key, image, before, writer.encode(after, Arrivals.PENDING, hlc));
     }
 
-    private boolean isOfSomeEpoch(Actor actor) {
-        for (long epoch = image.identity().epoch(); epoch >= 0; epoch--) {
-            if (head.actor(epoch).equals(actor)) {
-                return true;
+    /** The greatest time of another store's event, or {@code earliestHlc} if that is greater. */
+    private long afterOtherStores(VersionVector vv, Stub stub, long earliestHlc) {
+        SortedSet<Actor> others = new TreeSet<>();
+        for (int i = 0; i < vv.size(); i++) {
+            if (Long.compareUnsigned(vv.hlc(i), earliestHlc) > 0) {
+                others.add(vv.actor(i));
             }
         }
-        return false;
+        // Each rewrite after an eviction may have taken a successor, and a new epoch forgets how many.
+        long successors = StoreThreshold.CROWDED_DOCUMENT_ACTORS.value();
+        if (stub.lineage() != null) {
+            others.remove(stub.lineage().actor());
+            successors = Math.max(successors, stub.lineage().actors());
+        }
+        for (long epoch = image.identity().epoch(); epoch >= 0 && !others.isEmpty(); epoch--) {
+            Actor own = head.actor(epoch);
+            for (long i = 0; i <= successors && !others.isEmpty(); i++, own = own.successor()) {
+                others.remove(own);
+            }
+        }
+        return others.stream().mapToLong(vv::get).reduce(earliestHlc, HybridClock::max);
     }
 }

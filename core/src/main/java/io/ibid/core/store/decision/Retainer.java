@@ -58,10 +58,7 @@ final class Retainer {
                 || !(pending.isChanged() || isUnsynced(pending))) {
             return null;
         }
-        Change.Evict evicted = pending.evicted();
-        Record earlier = evicted == null || evicted.retained() == null
-                ? stored.get(pending.key)
-                : evicted.retained().record();
+        Record earlier = earlierCopy(pending);
         Document copy = record.document();
         if (earlier != null) {
             copy.merge(earlier.document().extract(Known.NOTHING), Arrivals.PENDING, image.ablation());
@@ -75,6 +72,15 @@ final class Retainer {
                             + " Sync first, evict fewer documents or raise the setting; with 0, EVICT discards unsynced changes");
         }
         return copy;
+    }
+
+    /** The copy that an earlier eviction of the document has retained; null for none. */
+    @Nullable
+    Record earlierCopy(Pending pending) {
+        Change.Evict evicted = pending.evicted();
+        return evicted == null || evicted.retained() == null
+                ? stored.get(pending.key)
+                : evicted.retained().record();
     }
 
     /** Whether the stored document has a change of this store that is not delivered. */

@@ -339,11 +339,16 @@ public final class Transaction implements Target {
         return dot;
     }
 
-    /** Our newest evicted event, which a rewrite must beat even if the clock was set back since; nothing if no peer would accept it. */
+    /**
+     * The evicted events that a rewrite must beat even if the clock was set back since. Those that no peer would accept count only if they
+     * are retained: they are redated together with the rewrite.
+     */
     private VersionVector forgotten(Pending pending) {
         long ownHlc = pending.stub().ownHlc();
-        VersionVector forgotten = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(actor, ownHlc);
-        return forgotten.isEmpty() || head.isAcceptable(forgotten) ? forgotten : VersionVector.EMPTY;
+        VersionVector own = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(actor, ownHlc);
+        VersionVector forgotten = own.isEmpty() || head.isAcceptable(own) ? own : VersionVector.EMPTY;
+        Record copy = pending.eviction == null && pending.evicted() == null ? null : retainer.earlierCopy(pending);
+        return copy == null ? forgotten : forgotten.join(copy.vv());
     }
 
     private long tick() {

@@ -94,6 +94,12 @@ public final class Published implements AutoCloseable {
         return image().record(key);
     }
 
+    /** The document, or else its retained copy; null for neither. */
+    public @Nullable Record recordOrRetained(DocumentKey key) {
+        Record record = record(key);
+        return record == null ? retained().get(key) : record;
+    }
+
     /** The evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this snapshot is open. */
     public RetainedDocuments retained() {
         return new RetainedDocuments(image());

@@ -54,7 +54,7 @@ public record SetAside(
     }
 
     /**
-     * The state after a commit. An evicted document is no longer ours to send. An incoming document is cleared when it has come from the
+     * The state after a commit. An evicted document is no longer ours to send, unless it is retained. An incoming document is cleared when it has come from the
      * remote peer, and is due for a retry when it has come from elsewhere.
      */
     public SetAside after(Commit commit, StoreId remoteStore) {
@@ -64,7 +64,7 @@ public record SetAside(
         for (Touch touch : commit.isLarge() ? listedIn(commit) : commit.touched()) {
             SetAsideList.Entry listed = incoming.documents().get(touch.key());
             if (touch.evicted()) {
-                if (outgoing.contains(touch.key())) {
+                if (outgoing.isGone(touch.key(), commit.after())) {
                     evicted.add(touch.key());
                 }
             } else if (listed != null && remoteStore.equals(commit.origin())) {

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.partner;
 
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.SetAsideCodec;
 import io.ibid.core.sync.wire.SetAsideReason;
@@ -49,6 +50,13 @@ public final class SetAsideList {
 
     public boolean contains(DocumentKey key) {
         return documents.containsKey(key);
+    }
+
+    /** At the sender: whether the document is listed, but there is nothing of it to send any more. */
+    public boolean isGone(DocumentKey key, Published now) {
+        Entry entry = documents.get(key);
+        return entry != null
+                && (entry.reason().outlivesEviction() ? now.recordOrRetained(key) : now.record(key)) == null;
     }
 
     public boolean isEmpty() {

@@ -60,6 +60,10 @@ final class OutgoingSetAside {
         return ledger.current().outgoing();
     }
 
+    boolean isListed(DocumentKey key) {
+        return list().contains(key);
+    }
+
     private void update(SetAsideList list) {
         ledger.update(ledger.current().withOutgoing(list));
     }
@@ -101,7 +105,9 @@ final class OutgoingSetAside {
         List<DocumentKey> changed = new ArrayList<>();
         try (Published now = host.published()) {
             for (Message.Refusal refusal : refused.documents()) {
-                Record record = now.record(refusal.key());
+                Record record = refusal.reason().outlivesEviction()
+                        ? now.recordOrRetained(refusal.key())
+                        : now.record(refusal.key());
                 if (record != null) {
                     entries.put(refusal.key(), entry(refusal.reason(), record));
                     if (record.commit() > lastCut) {
@@ -148,6 +154,17 @@ final class OutgoingSetAside {
     void sent(DocumentKey key, int lane) {
         if (list().contains(key)) {
             inFlight.put(key, lane);
+        }
+    }
+
+    /** The document was evicted here, and may be retained. */
+    void missing(DocumentKey key) {
+        if (list().contains(key)) {
+            try (Published now = host.published()) {
+                if (list().isGone(key, now)) {
+                    passedOver(key);
+                }
+            }
         }
     }
 

@@ -38,6 +38,7 @@ final class RetainedOffers {
     private final Partner partner;
     private final SupplyLanes lanes;
     private final OutwardGate gate;
+    private final OutgoingSetAside setAside;
 
     /** The last entry that was looked at; null before the first. */
     private @Nullable Entry position;
@@ -71,12 +72,19 @@ final class RetainedOffers {
     /** @param commit of the copy that was offered: a later eviction of the document replaces it */
     private record Offer(Step step, long commit) {}
 
-    RetainedOffers(DirectionHost host, Conversation session, Partner partner, SupplyLanes lanes, OutwardGate gate) {
+    RetainedOffers(
+            DirectionHost host,
+            Conversation session,
+            Partner partner,
+            SupplyLanes lanes,
+            OutwardGate gate,
+            OutgoingSetAside setAside) {
         this.host = host;
         this.session = session;
         this.partner = partner;
         this.lanes = lanes;
         this.gate = gate;
+        this.setAside = setAside;
     }
 
     /** A commit has evicted documents, and may have retained some. */
@@ -120,7 +128,7 @@ final class RetainedOffers {
             }
             position = entry;
             if (lanes.concern(entry.key().collection())) {
-                offer(retained, entry.key(), partner.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST);
+                offer(retained, entry.key(), firstStep());
             }
         }
         if (SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(entries.size())) {
@@ -132,6 +140,10 @@ final class RetainedOffers {
         return true;
     }
 
+    private Step firstStep() {
+        return partner.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST;
+    }
+
     private void offer(RetainedDocuments retained, DocumentKey key, Step step) {
         Record copy = gate.wouldAdmit(key) ? retained.get(key) : null;
         if (copy == null || (step == Step.COPY_IF_SELECTED && !lanes.select(copy))) {
@@ -141,6 +153,8 @@ final class RetainedOffers {
         // A copy that cannot be sent counts as refused for good, like those that a server refuses.
         if (stream().write(copy, Known.NOTHING, isDigest) || partner.isServer()) {
             open.put(key, new Offer(isDigest ? step : Step.COPY, copy.commit()));
+        } else {
+            setAside.missing(key);
         }
     }
 
@@ -151,6 +165,11 @@ final class RetainedOffers {
     void cut() {
         closed.putAll(open);
         open.clear();
+    }
+
+    /** A remote peer asks by FORGET for what it has refused and would accept now. */
+    void on(Message.Forget forget) {
+        forget.documents().stream().filter(setAside::isListed).forEach(key -> queued.putIfAbsent(key, firstStep()));
     }
 
     /** The remote peer has dropped all entries of these documents from the unit. */
@@ -165,7 +184,7 @@ final class RetainedOffers {
 
     /**
      * The remote peer has left these documents out of the unit that it is about to acknowledge. A server's refusal is final, so its ACK
-     * releases the copy, unless only the timestamp was too far ahead. All other copies stay for a later session.
+     * releases the copy, unless only the timestamp was too far ahead. All other copies stay.
      */
     void on(Message.Refused refused) {
         Map<DocumentKey, Offer> discarded = new TreeMap<>();

@@ -67,7 +67,7 @@ public final class SupplySide {
                 () -> new Suspects(gate, key, ablation.has(Ablation.Switch.NOHELD)),
                 credit ->
                         new SupplyStream(credit, session, out, gate, echoes, setAside, tally, this::newTags, ablation));
-        this.retained = new RetainedOffers(host, session, partner, lanes, gate);
+        this.retained = new RetainedOffers(host, session, partner, lanes, gate, setAside);
         this.pump = new SupplyPump(
                 host, session, partner.storeId(), queries, lanes, retained, unit, progress, this::newTags);
         this.reconciliation = new SupplyReconciliation(host, session, partner, key, queries, this::settled);
@@ -285,6 +285,7 @@ public final class SupplySide {
     public void on(Message.Forget forget) {
         requireResumed("FORGET");
         lanes.on(forget);
+        retained.on(forget);
         if (SyncThreshold.QUEUED_EVICTIONS.isExceededBy(lanes.queuedEvictions())) {
             // No CUT has confirmed them, so the remote peer starts its next session by comparing what it has.
             session.fail(

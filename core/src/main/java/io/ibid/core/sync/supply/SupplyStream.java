@@ -134,7 +134,11 @@ final class SupplyStream implements ChangeCursor.Sink {
 
     @Override
     public void missing(DocumentKey key) {
-        setAside.passedOver(key);
+        if (gate.wouldAdmit(key)) {
+            setAside.missing(key);
+        } else {
+            setAside.passedOver(key);
+        }
         if (number == 0) {
             echoes.dealtWith(key);
         }

@@ -49,6 +49,11 @@ public enum SetAsideReason {
         return this == CLOCK || this == PERMISSION;
     }
 
+    /** Whether a retained copy is listed like the document. Other refusals last, and an evicted document cannot be mended. */
+    public boolean outlivesEviction() {
+        return this == CLOCK;
+    }
+
     /** The {@code reason} in {@code system:sync_degradations}. */
     public String label() {
         return label;
