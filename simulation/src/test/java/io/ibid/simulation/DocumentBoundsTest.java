@@ -115,8 +115,26 @@ class DocumentBoundsTest extends SessionScene {
             List<Decided> outcome = lab.begin(device, t -> Lab.set(t, "cars", "busy", "c", 1));
             lab.run(1_000);
 
-            assertThat(((Decided.Failed) outcome.getFirst()).cause()).hasMessageContaining("the limit is 3");
+            assertThat(((Decided.Failed) outcome.getFirst()).cause())
+                    .hasMessageContainingAll("document \"busy\" in cars", "the limit is 3");
             assertThat(Lab.field(server, "cars", "busy", "b")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void a_merge_with_a_retained_copy_stops_at_the_bound_of_actors() {
+        try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_ACTORS, 1).install()) {
+            connect();
+            server.die(false);
+            lab.write(device, t -> Lab.insert(t, "cars", "busy", "own", 1));
+            lab.write(device, t -> Lab.evict(t, "cars", "busy"));
+            SimulatedPeer other = lab.peer(false);
+            lab.start(other, List.of(device));
+            lab.write(other, t -> Lab.insert(t, "cars", "busy", "other", 1));
+            lab.run(2_000);
+
+            assertThat(Lab.knows(device, "cars", "busy")).isFalse();
+            assertThat(degradations(device)).containsExactly(Value.of("documentTooManyWriters"));
         }
     }
 

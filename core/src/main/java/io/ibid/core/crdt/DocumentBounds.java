@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
+import java.util.function.Supplier;
 
 /**
  * The bounds on the actors and dots of a document. Neither a write nor a merge may pass them, but a deletion always succeeds.
@@ -40,23 +41,23 @@ public final class DocumentBounds {
     }
 
     /** Throws if the actor's event would leave the document with too many actors. */
-    static void requireRoomForActor(Document document, Actor actor) {
+    static void requireRoomForActor(Document document, Actor actor, Supplier<String> name) {
         int actors = document.vv.size() + (document.vv.indexOf(actor) < 0 ? 1 : 0);
         if (StoreThreshold.DOCUMENT_ACTORS.isExceededBy(actors)) {
             throw new IbidException(
                     ErrorCode.STORE_CRDT,
-                    "cannot write a document that would have " + actors + " writers; the limit is "
+                    "cannot write " + name.get() + ": it would have " + actors + " writers; the limit is "
                             + StoreThreshold.DOCUMENT_ACTORS.value()
                             + ". Delete the document and store its data under another _id");
         }
     }
 
     /** Throws if the document has no room for the cells of another event. */
-    static void requireRoomForDot(Document document) {
+    static void requireRoomForDot(Document document, Supplier<String> name) {
         if (StoreThreshold.DOCUMENT_DOTS.isReachedBy(document.arrivals.size())) {
             throw new IbidException(
                     ErrorCode.STORE_CRDT,
-                    "cannot write a document whose fields stem from " + document.arrivals.size()
+                    "cannot write " + name.get() + ": its fields stem from " + document.arrivals.size()
                             + " separate writes; the limit is " + StoreThreshold.DOCUMENT_DOTS.value()
                             + ". Unset some fields or delete the document");
         }

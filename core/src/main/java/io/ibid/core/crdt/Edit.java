@@ -10,6 +10,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class Edit implements FieldWriter {
     private final Dot[] onlyDot;
     private final VersionVector before;
     private final Ablation ablation;
+    private Supplier<String> name = () -> "a document";
 
     Edit(Document document, Dot dot, VersionVector before, Ablation ablation) {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
@@ -41,6 +43,12 @@ public final class Edit implements FieldWriter {
         this.onlyDot = new Dot[] {dot};
         this.before = before;
         this.ablation = ablation;
+    }
+
+    /** Says how errors name the document. */
+    public Edit naming(Supplier<String> documentName) {
+        name = documentName;
+        return this;
     }
 
     public Dot dot() {
@@ -232,7 +240,7 @@ public final class Edit implements FieldWriter {
         if (live == 0) {
             return false;
         }
-        DocumentBounds.requireRoomForActor(document, dot.actor());
+        DocumentBounds.requireRoomForActor(document, dot.actor(), name);
         remove(first, removed, StoreThreshold.UNSET_MARKED_FIELDS.isExceededBy(live));
         return true;
     }
@@ -304,8 +312,8 @@ public final class Edit implements FieldWriter {
     }
 
     private void requireRoom() {
-        DocumentBounds.requireRoomForActor(document, dot.actor());
-        DocumentBounds.requireRoomForDot(document);
+        DocumentBounds.requireRoomForActor(document, dot.actor(), name);
+        DocumentBounds.requireRoomForDot(document, name);
     }
 
     private SlotKey slotKey(Path path, @Nullable FieldType type) {

@@ -321,7 +321,8 @@ public final class Transaction implements Target {
         if (kept != null) {
             document.merge(kept, Arrivals.PENDING, image.ablation());
         }
-        return document.edit(event(pending, document.vv()), pending.before(), image.ablation());
+        return document.edit(event(pending, document.vv()), pending.before(), image.ablation())
+                .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
     }
 
     /** The dot under which this transaction writes the document. */

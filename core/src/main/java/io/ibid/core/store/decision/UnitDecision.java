@@ -163,7 +163,7 @@ final class UnitDecision {
             unwanted.set(position);
         } else if (delta.vv().isAtMost(here)) {
             behind.set(position, !here.isAtMost(delta.vv()));
-        } else if (fits(record, here, delta)) {
+        } else if (record == null ? fitsAbsent(key, delta) : fits(record, here, delta)) {
             accept(position, delta, record == null);
             follow(key, here, delta.vv());
         } else {
@@ -172,10 +172,17 @@ final class UnitDecision {
     }
 
     /** Decodes the record only if it is large enough to come near a bound. */
-    private static boolean fits(@Nullable Record record, VersionVector here, Delta delta) {
-        int dotsAtMost = record == null ? 0 : record.sizeBytes() / STORED_DOT_BYTES_MIN;
-        return DocumentBounds.surelyFits(here.size(), dotsAtMost, delta)
-                || DocumentBounds.fits(record == null ? new Document() : record.document(), delta);
+    private static boolean fits(Record record, VersionVector here, Delta delta) {
+        return DocumentBounds.surelyFits(here.size(), record.sizeBytes() / STORED_DOT_BYTES_MIN, delta)
+                || DocumentBounds.fits(record.document(), delta);
+    }
+
+    /** A document that is not here is joined with its retained copy, if there is one. */
+    private boolean fitsAbsent(DocumentKey key, Delta delta) {
+        Record copy = retained.get(key);
+        return copy == null
+                ? DocumentBounds.surelyFits(0, 0, delta) || DocumentBounds.fits(new Document(), delta)
+                : fits(copy, copy.vv(), delta);
     }
 
     /** Notes what is new, and whether it should have been here before. */
@@ -266,7 +273,8 @@ final class UnitDecision {
         if (!course.document.applicable(delta, ablation)
                 || (forgotten && !delta.floor().isAtMost(course.here))) {
             course.missing = course.missing.join(delta.vv());
-        } else if (!DocumentBounds.fits(course.document, delta)) {
+        } else if (!DocumentBounds.fits(course.document, delta)
+                || (course.record == null && !fitsAbsent(staged.key(), delta))) {
             course.refused = course.refused.join(delta.vv());
         } else if (course.document.merge(delta, 1, ablation).changed()) {
             course.news.add(position);
