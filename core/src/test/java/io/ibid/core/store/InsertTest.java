@@ -171,15 +171,19 @@ class InsertTest {
     }
 
     @Test
-    void an_evicted_initial_document_is_written_again_without_a_new_epoch() {
+    void an_evicted_initial_document_is_written_again_and_only_an_update_takes_a_new_actor() {
         store.transact(tx -> initial(tx, "{\"_id\":\"x\",\"a\":1}"));
+        var initialEvent = store.record("x").vv();
         store.update("x", set("a", "2"));
+        var evicted = store.record("x").vv();
         store.evict("x");
         store.transact(tx -> assertThat(initial(tx, "{\"_id\":\"x\",\"a\":1}")).isNotNull());
         assertThat(store.read("x")).isEqualTo("{\"_id\":\"x\",\"a\":1}");
-        assertThat(store.store.written().image().identity().epoch()).isZero();
+        assertThat(store.record("x").vv()).isEqualTo(initialEvent);
         store.update("x", set("a", "3"));
-        assertThat(store.store.written().image().identity().epoch()).isEqualTo(1);
+        assertThat(evicted.isAtMost(store.record("x").vv()))
+                .as("vouches for the evicted update")
+                .isFalse();
     }
 
     @Test

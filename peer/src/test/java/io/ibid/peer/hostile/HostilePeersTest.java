@@ -127,7 +127,7 @@ class HostilePeersTest {
             partner.cut(1);
             assertThat(partner.await(Message.Ack.class).commit()).isEqualTo(1);
             await(() -> rows(victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + partner.peerKey() + "'")
-                    .equals(List.of("{\"refused\":{\"clock\":0,\"permission\":0,\"subscription\":3}}")));
+                    .equals(List.of("{\"refused\":{\"bounds\":0,\"clock\":0,\"permission\":1,\"subscription\":2}}")));
         }
         assertThat(rows(victim, "SELECT name FROM system:all_collections WHERE datasource = 'default'"))
                 .containsExactly("{\"name\":\"c\"}");
