@@ -89,6 +89,21 @@ class WorldTest {
         run(seed, seed, Climate.STORMY);
     }
 
+    /**
+     * Storms with tiny thresholds that once broke a promise.
+     *
+     * <p>1355, 2295: anti-entropy compared a query that only a token at commit 0 called complete.
+     *
+     * <p>2420: a query was compared again while the sender still looked up the last request for it.
+     *
+     * <p>1270: each comparison asked again for documents that were still in flight, so the unit never ended.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420})
+    void storms_with_tiny_thresholds_stay_fixed(long seed) {
+        run(seed, seed, Climate.STORMY.tiny());
+    }
+
     @Test
     @Tag("long")
     void thousands_of_worlds_keep_every_promise() {

@@ -167,9 +167,10 @@ public final class ReceiveSide {
         host.changed();
     }
 
+    /** A token at commit 0 is not sent in RESUME, so the sender starts its queries from nothing. */
     private List<Long> complete() {
         ResumeToken now = tokens.current();
-        return now == null ? List.of() : queries.idsOf(now.complete());
+        return now == null || now.commit() == 0 ? List.of() : queries.idsOf(now.complete());
     }
 
     /** The set of subscriptions has changed. */
@@ -277,7 +278,7 @@ public final class ReceiveSide {
         if (lanes.isOpen()) {
             retryRefused();
         }
-        if (comparison.isDue() && lanes.isOpen() && !application.isBusy()) {
+        if (comparison.isDue() && lanes.isOpen() && !application.isBusy() && lanes.liveBytes() == 0) {
             comparison.compare(complete());
         }
     }

@@ -94,7 +94,10 @@ final class SupplyReconciliation {
         Run now = run;
         if (now != null && now.isSaid && message.step() instanceof Reconciling.Open(Fingerprint theirs)) {
             WantedQuery next = queries.find(message.query());
-            if (next == null || !mayOpen(next.id) || next.id == now.query || next.opened != null) {
+            if (next == null
+                    || !mayOpen(next.id)
+                    || (next.id == now.query && !next.isComplete)
+                    || next.opened != null) {
                 throw new ProtocolException("RECON opens query " + message.query() + " again");
             }
             next.opened = theirs;
