@@ -6,6 +6,7 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -135,6 +136,10 @@ class InterruptionTest extends SessionScene {
         lab.start(device, List.of(server), CARS);
         put(server, "cars", "theirs");
         lab.run(20_000);
+        set(
+                device,
+                "evict_unsynced_documents_max",
+                Value.of(0)); // a retained copy would bring the change back by itself
         lab.write(device, t -> Lab.set(t, "cars", "theirs", "x", 2));
         lab.run(10);
         lab.write(device, t -> Lab.evict(t, "cars", "theirs"));

@@ -107,9 +107,10 @@ class ExamplesTest {
         try (Tmux tmux = new Tmux(folder)) {
             Tmux.Screen ann =
                     tmux.open("ann", Example.java(EXAMPLES, commands("tasks").get(0)), Example.ENVIRONMENT);
+            ann.endsWith("(nothing to do)\n>");
+            // Bob dials Ann, and would warn while she is not there: he starts after her, and quits before her.
             Tmux.Screen bob =
                     tmux.open("bob", Example.java(EXAMPLES, commands("tasks").get(1)), Example.ENVIRONMENT);
-            ann.endsWith("(nothing to do)\n>");
             bob.endsWith("(nothing to do)\n>");
             ann.press("add milk", "Enter");
             bob.endsWith("1 [ ] milk\n>");
@@ -119,10 +120,10 @@ class ExamplesTest {
             bob.endsWith("1 [ ] milk\n2 [ ] eggs\n> done 1");
             bob.press("", "Enter");
             ann.endsWith("1 [x] milk\n2 [ ] eggs\n>");
-            ann.press("qu", "C-c");
-            ann.endsWith("> qu\nexit code 0");
             bob.press("quit", "Enter");
             bob.endsWith("> quit\nexit code 0");
+            ann.press("qu", "C-c");
+            ann.endsWith("> qu\nexit code 0");
         }
     }
 

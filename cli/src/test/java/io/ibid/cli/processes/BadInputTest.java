@@ -202,7 +202,14 @@ class BadInputTest {
         String peer = pair.server().peerAddress();
         ended = Child.run(folder, "serve", "--data", data, "--http", "127.0.0.1:0", "--peer", peer);
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.err()).startsWith("error: ").contains(peer).contains("in use");
+        // The HTTP port was open, so the key is kept, and must be shown.
+        assertThat(ended.err().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("The API key of this server is "),
+                        line -> assertThat(line)
+                                .startsWith("error: ")
+                                .contains(peer)
+                                .contains("in use"));
         assertThat(ended.out()).isEmpty();
     }
 }
