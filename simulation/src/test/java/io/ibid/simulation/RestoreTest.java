@@ -61,6 +61,33 @@ class RestoreTest {
         }
     }
 
+    /** The other peer still has a half-open session with the former store, while the restored one is being backfilled. */
+    @Test
+    void what_the_former_store_acknowledged_does_not_count_for_the_restored_one() {
+        lab = Lab.slow(20_000);
+        one = lab.peer(false);
+        other = lab.peer(false);
+        lab.start(other, List.of(), CARS);
+        lab.start(one, List.of(other), CARS);
+        lab.run(1_000);
+        PowerCutStorage backup = one.disk().copy(7);
+        lab.write(other, t -> Lab.insert(t, "cars", "large", "photo", "x".repeat(100_000)));
+        lab.run(10_000);
+        assertThat(Judgement.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+
+        one.die(true);
+        one.restore(backup, true);
+        lab.start(one, List.of(other), CARS);
+        lab.run(1_000);
+        lab.write(other, t -> Lab.insert(t, "cars", "small", "color", "red"));
+        lab.run(1_000);
+
+        assertThat(Lab.knows(one, "cars", "large")).isFalse();
+        assertThat(Judgement.acknowledged(Lab.process(other), one)).isZero();
+        lab.run(20_000);
+        assertThat(Judgement.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+    }
+
     @Test
     void without_that_rule_what_others_have_seen_is_lost() {
         begin(Ablation.of(Ablation.Switch.NOCOPY));

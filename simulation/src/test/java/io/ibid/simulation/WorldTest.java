@@ -97,9 +97,11 @@ class WorldTest {
      * <p>2420: a query was compared again while the sender still looked up the last request for it.
      *
      * <p>1270: each comparison asked again for documents that were still in flight, so the unit never ended.
+     *
+     * <p>3678, 4311: an interrupted backfill stayed staged after its sender had been restored.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420})
+    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311})
     void storms_with_tiny_thresholds_stay_fixed(long seed) {
         run(seed, seed, Climate.STORMY.tiny());
     }

@@ -37,6 +37,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -172,6 +173,13 @@ final class Partners {
         return known;
     }
 
+    /** The store that the peer had when it last connected; null for an unknown peer. */
+    @Nullable
+    StoreId storeOf(PeerKey peer) {
+        Known known = byKey.get(peer);
+        return known == null ? null : known.storeId;
+    }
+
     void met(Partner partner) {
         Known known = byKey.computeIfAbsent(partner.peerKey(), key -> newcomer(partner));
         if (!known.storeId.equals(partner.storeId())) {
@@ -192,6 +200,9 @@ final class Partners {
     /** @param isAll whether it really has all that it may have now, not only what an earlier filter let through */
     void acknowledged(Partner partner, long commit, boolean isAll) {
         Known known = of(partner);
+        if (!known.storeId.equals(partner.storeId())) {
+            return; // a half-open session with the store that a restore has replaced
+        }
         known.acknowledged = Math.max(known.acknowledged, commit);
         known.anchored = isAll ? commit : 0;
         touched(known);

@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -17,6 +18,7 @@ import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.direction.Deliveries;
 import io.ibid.core.sync.direction.Downloads;
 import io.ibid.core.sync.direction.InitialSync;
@@ -38,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -349,7 +352,9 @@ public final class SyncEngine {
             if (!session.isEnded()) {
                 farewells.greeted(session);
                 diallings.greeted(session);
+                StoreId former = partners.storeOf(partner.peerKey());
                 partners.met(partner);
+                discardIfReplaced(partner.peerKey(), former);
                 deliveries.met(partner);
                 tombstones.met(partner);
             }
@@ -440,6 +445,17 @@ public final class SyncEngine {
             sessions.remove(session);
             partners.left(session);
             diallings.ended(session, reason, sessions);
+            Partner partner = session.partner();
+            if (partner != null) {
+                discardIfReplaced(partner.peerKey(), partner.storeId());
+            }
+        }
+
+        /** A restored peer has a new store id, so a backfill from its former store can never resume. */
+        private void discardIfReplaced(PeerKey peer, @Nullable StoreId store) {
+            if (store != null && !store.equals(partners.storeOf(peer))) {
+                downloads.broken().take(store).forEach(downloads.broken()::discard);
+            }
         }
     }
 }
