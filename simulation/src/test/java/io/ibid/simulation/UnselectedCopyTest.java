@@ -2,10 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A copy that has left the device's subscription goes when the document is deleted elsewhere. */
 class UnselectedCopyTest extends SessionScene {
     private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `status` != 'COMPLETE'";
+    private static final String MENU = "SELECT * FROM `menu`";
     private static final long HOUR_MS = 3_600_000;
 
     private void ordersLeaveTheSubscription(List<String> ids, boolean byTheDevice) {
@@ -51,6 +54,60 @@ class UnselectedCopyTest extends SessionScene {
         deviceReturnsAfter(26 * HOUR_MS);
 
         assertThat(shown(List.of("deleted", "kept"))).containsExactly("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"another condition", "after connecting", "after another collection"})
+    void an_app_that_starts_every_day_gets_the_deletion_however_it_subscribes(String how) {
+        ordersLeaveTheSubscription(List.of("deleted", "kept"), true);
+        lab.subscribe(device, MENU);
+        lab.run(1_000);
+        device.die(false);
+        lab.write(server, t -> Lab.delete(t, "orders", "deleted"));
+        lab.run(26 * HOUR_MS);
+
+        switch (how) {
+            case "another condition" -> lab.start(device, List.of(server), OPEN_ORDERS + " AND `day` = 2");
+            case "after connecting" -> subscribeLate();
+            default -> subscribeLate(MENU);
+        }
+        lab.run(30_000);
+
+        assertThat(shown(List.of("deleted", "kept"))).containsExactly("kept");
+    }
+
+    private void subscribeLate(String... earlierQueries) {
+        lab.start(device, List.of(server), earlierQueries);
+        lab.run(60_000);
+        lab.subscribe(device, OPEN_ORDERS);
+    }
+
+    @Test
+    @Tag("slow")
+    void comparisons_go_on_after_a_subscription_was_cancelled_during_one() {
+        ordersLeaveTheSubscription(List.of("deleted", "kept"), true);
+        device.die(false);
+        lab.run(26 * HOUR_MS);
+        lab.start(device, List.of(server), OPEN_ORDERS);
+        lab.run(5_000);
+        lab.sent.clear();
+        for (int ms = 0; ms < 30_000 && !hasSentRecon(); ms++) {
+            lab.run(1);
+        }
+        assertThat(hasSentRecon()).isTrue();
+        lab.unsubscribe(device, OPEN_ORDERS);
+        lab.run(1_000);
+        lab.subscribe(device, OPEN_ORDERS);
+        lab.run(1_000);
+        lab.write(server, t -> Lab.delete(t, "orders", "deleted"));
+
+        lab.run(26 * HOUR_MS);
+
+        assertThat(shown(List.of("deleted", "kept"))).containsExactly("kept");
+    }
+
+    private boolean hasSentRecon() {
+        return lab.sent.stream().flatMap(frame -> frame.messages().stream()).anyMatch(Message.Recon.class::isInstance);
     }
 
     @Test

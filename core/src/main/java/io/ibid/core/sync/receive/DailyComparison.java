@@ -1,8 +1,12 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.direction.DirectionHost;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Compares, once a day, all that is complete with the supplier again. Equal sets cost twenty bytes a query; and no difference lives for longer,
@@ -16,13 +20,17 @@ final class DailyComparison {
     private static final long WAIT_MS_MIN = 10_000;
 
     private final DirectionHost host;
+    private final OwnQueries queries;
     private final TokenKeeping tokens;
     private final ReceiveReconciliation reconciliation;
+    /** The collections that the latest comparison of this session has covered. */
+    private final Set<String> covered = new TreeSet<>();
     /** Monotonic. */
     private long nextMs = Long.MAX_VALUE;
 
-    DailyComparison(DirectionHost host, TokenKeeping tokens, ReceiveReconciliation reconciliation) {
+    DailyComparison(DirectionHost host, OwnQueries queries, TokenKeeping tokens, ReceiveReconciliation reconciliation) {
         this.host = host;
+        this.queries = queries;
         this.tokens = tokens;
         this.reconciliation = reconciliation;
     }
@@ -36,7 +44,7 @@ final class DailyComparison {
         long nowMs = host.env().clock().wallMs();
         long intervalMs = SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value();
         long jitterMs = intervalMs / INTERVAL_PER_JITTER;
-        // With nothing complete yet, or a clock that was set back, a day from now.
+        // Without a token, or with a clock that was set back, a day from now.
         long dueMs = (comparedMs > nowMs ? nowMs : comparedMs)
                 + intervalMs
                 - jitterMs
@@ -49,26 +57,54 @@ final class DailyComparison {
         nextMs = host.env().clock().monotonicMs();
     }
 
-    boolean isDue() {
-        return SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(host.env().clock().monotonicMs() >= nextMs)
-                && reconciliation.isIdle();
+    /**
+     * Starts the comparison if it is due. Afterwards it catches up on collections that the app subscribes to later in the session. An app that
+     * starts every day would otherwise never compare those.
+     *
+     * @param complete gives the numbers of the complete queries
+     */
+    void startIfDue(Supplier<List<Long>> complete) {
+        if (!reconciliation.isIdle()) {
+            return;
+        }
+        if (SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(host.env().clock().monotonicMs() >= nextMs)) {
+            compareAll(complete.get());
+        } else if (!covered.isEmpty()) {
+            List<Long> late = complete.get().stream()
+                    .filter(query -> !covered.contains(collectionOf(query)))
+                    .toList();
+            if (!late.isEmpty()) {
+                compare(late, () -> {});
+            }
+        }
     }
 
-    /** @param queries the numbers of the complete ones */
-    void compare(List<Long> queries) {
+    private void compareAll(List<Long> complete) {
         nextMs = Long.MAX_VALUE;
-        if (queries.isEmpty()) {
+        covered.clear();
+        if (complete.isEmpty()) {
             plan();
         } else {
-            reconciliation.compare(queries, () -> {
+            compare(complete, () -> {
                 tokens.compared();
                 plan();
-                if (reconciliation.hasCopiesLeft()) {
-                    nextMs = host.env().clock().monotonicMs()
-                            + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value()
-                            + WAIT_MS_MIN;
-                }
             });
         }
+    }
+
+    private void compare(List<Long> some, Runnable then) {
+        some.forEach(query -> covered.add(collectionOf(query)));
+        reconciliation.compare(some, () -> {
+            then.run();
+            if (reconciliation.hasCopiesLeft()) {
+                nextMs = host.env().clock().monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + WAIT_MS_MIN;
+            }
+        });
+    }
+
+    /** The empty string for a server's query for all collections. */
+    private String collectionOf(long query) {
+        SubscriptionQuery selects = queries.query(query);
+        return selects == null ? "" : selects.collection();
     }
 }

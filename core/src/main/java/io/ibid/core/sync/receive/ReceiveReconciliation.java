@@ -167,7 +167,7 @@ final class ReceiveReconciliation {
     /** The set of queries has changed. */
     void revised() {
         waiting.removeIf(query -> !queries.has(query));
-        compared.removeIf(query -> !queries.has(query));
+        compared.stream().filter(query -> !queries.has(query)).toList().forEach(this::settled);
         if (run != null && !queries.has(run.query)) {
             run = null;
             next();

@@ -72,7 +72,7 @@ public final class ReceiveSide {
         this.reconciliation = new ReceiveReconciliation(host, session, queries, key, stocktaking);
         this.held = new HeldReply(host, session, lanes, queries, key, stocktaking);
         this.early = new EarlyView(host, partner, lanes, queries, tokens, application, held);
-        this.comparison = new DailyComparison(host, tokens, reconciliation);
+        this.comparison = new DailyComparison(host, queries, tokens, reconciliation);
     }
 
     private ReceiveLane lane(CreditWindow credit) {
@@ -278,8 +278,8 @@ public final class ReceiveSide {
         if (lanes.isOpen()) {
             retryRefused();
         }
-        if (comparison.isDue() && lanes.isOpen() && !application.isBusy() && lanes.liveBytes() == 0) {
-            comparison.compare(complete());
+        if (lanes.isOpen() && !application.isBusy() && lanes.liveBytes() == 0) {
+            comparison.startIfDue(this::complete);
         }
     }
 

@@ -206,9 +206,9 @@ final class TokenKeeping {
         }
     }
 
-    /** When all that is complete was last compared with the supplier; the greatest number when nothing is. */
+    /** When anti-entropy last ran with this sender, whatever the queries were then; the greatest number without a token. */
     long comparedMs() {
-        return current == null || current.complete().isEmpty() ? Long.MAX_VALUE : current.comparedMs();
+        return current == null ? Long.MAX_VALUE : current.comparedMs();
     }
 
     /** It was compared just now. */
