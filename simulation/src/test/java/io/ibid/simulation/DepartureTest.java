@@ -59,6 +59,18 @@ class DepartureTest extends SessionScene {
         }
     }
 
+    /** The receiver answers the first HELD with a filter, which the sender applies to the remaining documents by itself. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 11, 31, 101})
+    void a_new_subscription_updates_more_of_them_than_one_request_asks_about(int count) {
+        Tuning tuning = Tuning.production()
+                .with(SyncThreshold.RECONCILIATION_WANTED, 5)
+                .with(SyncThreshold.HELD_CANDIDATES, 10);
+        try (Tuning.Scope scope = tuning.install()) {
+            ordersCloseBeforeANewSubscription(count);
+        }
+    }
+
     @Test
     @Tag("long")
     void a_new_subscription_updates_them_at_full_size() {

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +60,12 @@ class StoreThresholdTest {
 
     static IntStream seeds() {
         return IntStream.rangeClosed(1, Boolean.getBoolean("ibid.long") ? 300 : 12);
+    }
+
+    /** Simulated disks fail all the time, and their log would fill pages. */
+    @BeforeAll
+    static void be_quiet() {
+        SessionScene.be_quiet();
     }
 
     private static Tuning.Scope install(Tuning tuning) {

@@ -167,7 +167,8 @@ final class ChangeCursor {
 
     /** Hands over what is to be sent next; true when nothing is left in the snapshot. */
     boolean gather(Published snapshot, Sink sink) {
-        return gatherOutOfTurn(snapshot, sink) && scan(snapshot, sink);
+        // The scan itself finds departed documents, once the remote peer has answered HELD with a filter.
+        return gatherOutOfTurn(snapshot, sink) && scan(snapshot, sink) && outOfTurn() == 0;
     }
 
     /** Hands over only the documents that wait out of turn; true when none is left. */
