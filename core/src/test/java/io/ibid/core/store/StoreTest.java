@@ -151,7 +151,7 @@ class StoreTest {
         again.upsert("{\"_id\":\"z\",\"a\":1}");
         assertThat(again.record("z").vv().maxHlc()).isGreaterThan(last);
 
-        // A larger step is a correction: new documents follow it, and old ones still go on from their own times.
+        // A larger step is a correction: new documents follow it, and old ones continue from their own times.
         again.clock.nowMs -= 3_600_000;
         again.upsert("{\"_id\":\"new\",\"a\":1}");
         again.upsert("{\"_id\":\"y\",\"a\":2}");

@@ -193,7 +193,7 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** Cancels a compaction that is under way, and returns once the thread has left RocksDB. */
+    /** Cancels a running compaction, and returns once the thread has left RocksDB. */
     @Override
     public void close() {
         try (inBackground;

@@ -49,7 +49,7 @@ public enum SetAsideReason {
         return this == CLOCK || this == PERMISSION;
     }
 
-    /** Whether a retained copy is listed like the document. Other refusals last, and an evicted document cannot be mended. */
+    /** Whether a retained copy is listed like the document. Other refusals last, and an evicted document cannot be edited. */
     public boolean outlivesEviction() {
         return this == CLOCK;
     }
