@@ -58,6 +58,7 @@
          Maven itself, and javac in it, does without for the same reason: see .mvn/jvm.config. -->
     <ibid.test.compilers>-XX:TieredStopAtLevel=1</ibid.test.compilers>
     <ibid.test.heap>1g</ibid.test.heap>
+    <ibid.test.timeout>15 m</ibid.test.timeout>
     <ibid.unsafe/>
     <!-- Matters of taste in which this code has another one: Value.Float is a value of our data model, and so on. The last one crashes on an empty text. -->
     <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:OperatorPrecedence:OFF -Xep:DoNotCallSuggester:OFF -Xep:NonApiType:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF</errorprone.off>
@@ -173,7 +174,7 @@
           <!-- A hanging test is a failed test with a name, not a build that never ends. The longest take two minutes, and more on a busy machine. -->
           <properties>
             <configurationParameters>
-              junit.jupiter.execution.timeout.default = 15 m
+              junit.jupiter.execution.timeout.default = ${ibid.test.timeout}
               junit.jupiter.execution.timeout.mode = disabled_on_debug
             </configurationParameters>
           </properties>
@@ -244,6 +245,8 @@
         <ibid.test.compilers>-XX:+TieredCompilation</ibid.test.compilers>
         <!-- Fifty busy databases in one JVM hold 650 MB. -->
         <ibid.test.heap>3g</ibid.test.heap>
+        <!-- Ten thousand simulation runs are one test. -->
+        <ibid.test.timeout>90 m</ibid.test.timeout>
       </properties>
     </profile>
     <profile>
