@@ -99,9 +99,12 @@ class WorldTest {
      * <p>1270: each comparison asked again for documents that were still in flight, so the unit never ended.
      *
      * <p>3678, 4311: an interrupted backfill stayed staged after its sender had been restored.
+     *
+     * <p>100770: every anti-entropy round of a session offered again the documents that the remote peer had declined.
+     *
      */
     @ParameterizedTest
-    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311})
+    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770})
     void storms_with_tiny_thresholds_stay_fixed(long seed) {
         run(seed, seed, Climate.STORMY.tiny());
     }

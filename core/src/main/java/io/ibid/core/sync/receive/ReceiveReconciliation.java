@@ -114,8 +114,13 @@ final class ReceiveReconciliation {
         }
     }
 
+    /** The first reconciliation of a query makes the offer. Anti-entropy would only repeat it, with documents that the sender has declined. */
     private boolean offersSurplus(long query, Selection selection) {
+        if (compared.contains(query)) {
+            return false;
+        }
         Set<String> some = forgetful;
+
         return queries.wasParked(query)
                 || some == null
                 || selection.collections().stream().anyMatch(name -> some.contains(name));
@@ -349,7 +354,7 @@ final class ReceiveReconciliation {
 
     /** Without a finished comparison, any document here may be one that the sender has purged. */
     private void offerAll(Run now, Runnable then) {
-        if (offersSurplus(now.query, now.selection) && !compared.contains(now.query)) {
+        if (offersSurplus(now.query, now.selection)) {
             new SurplusOffer(host, session, now.selection, now.selection::selects, then).offerNextPage();
         } else {
             then.run();
