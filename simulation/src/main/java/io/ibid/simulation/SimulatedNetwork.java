@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ final class SimulatedNetwork {
     private final TreeSet<String> cut = new TreeSet<>();
     private final List<End> ends = new ArrayList<>();
     private long frames;
+    private final CRC32C checksum = new CRC32C();
     private Tap tap = (from, to, frame) -> {};
     private Function<Connection, Consumer<byte[]>> listeners = connection -> frame -> {};
 
@@ -82,6 +85,11 @@ final class SimulatedNetwork {
 
     long frames() {
         return frames;
+    }
+
+    /** A checksum of every frame sent so far, with its time, sender and receiver. A refactoring must leave it unchanged. */
+    long checksum() {
+        return checksum.getValue();
     }
 
     /** The network as one process sees it. */
@@ -223,6 +231,8 @@ final class SimulatedNetwork {
                 return;
             }
             frames++;
+            checksum.update((time.nowUs() + local + remote).getBytes(StandardCharsets.UTF_8));
+            checksum.update(frame);
             sent += FRAME_HEADER_BYTES + frame.length;
             queued += frame.length;
             byte[] copy = Arrays.copyOf(frame, frame.length);

@@ -53,6 +53,7 @@ public final class World {
      * How a run went.
      *
      * @param violation what did not hold; null for nothing
+     * @param frameChecksum equal for runs that send the same frames at the same times
      * @param traceHash equal for equal runs
      * @param steps how many things were made to happen
      * @param messages the kinds of messages that were sent
@@ -64,6 +65,7 @@ public final class World {
             long transactions,
             long commits,
             long frames,
+            long frameChecksum,
             long events,
             long traceHash,
             long steps,
@@ -74,7 +76,7 @@ public final class World {
         /** What the histories of single documents have found, before there was a world. */
         static Report ofHistory(long seed, String wrong) {
             Violation violation = new Violation("I1", wrong);
-            return new Report(seed, 0, 0, 0, 0, 0, 0, 0, Collections.emptySortedSet(), List.of(), violation);
+            return new Report(seed, 0, 0, 0, 0, 0, 0, 0, 0, Collections.emptySortedSet(), List.of(), violation);
         }
 
         /** One line, for people. */
@@ -82,7 +84,8 @@ public final class World {
         public String toString() {
             return "seed " + seed + ": " + peers + " peers, " + transactions + " transactions, " + commits
                     + " commits, " + frames
-                    + " frames, " + events + " events, trace " + Long.toHexString(traceHash)
+                    + " frames (checksum " + Long.toHexString(frameChecksum) + "), " + events + " events, trace "
+                    + Long.toHexString(traceHash)
                     + (violation == null ? "" : ": " + violation.getMessage());
         }
     }
@@ -191,6 +194,7 @@ public final class World {
                 oracle.transactions(),
                 commits,
                 network.frames(),
+                network.checksum(),
                 time.done(),
                 trace.hash(),
                 steps,
