@@ -2,8 +2,8 @@ package io.ibid.simulation;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.partner.Access;
-import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,7 +21,7 @@ record Forbidden(DocumentKey document, @Nullable PeerKey reader, PeerKey self) i
     private static final long RULES = 2;
 
     @Override
-    public boolean isInScope(Partner partner, String collection) {
+    public boolean isInScope(RemotePeer partner, String collection) {
         return true;
     }
 
@@ -31,12 +31,12 @@ record Forbidden(DocumentKey document, @Nullable PeerKey reader, PeerKey self) i
     }
 
     @Override
-    public boolean mayRead(Partner partner, DocumentKey key) {
+    public boolean mayRead(RemotePeer partner, DocumentKey key) {
         return !key.equals(document) || (reader != null && !reader.equals(partner.peerKey()));
     }
 
     @Override
-    public SortedMap<String, Long> readRules(Partner partner) {
+    public SortedMap<String, Long> readRules(RemotePeer partner) {
         SortedMap<String, Long> rules = new TreeMap<>();
         if (partner.peerKey().equals(reader)) {
             rules.put(document.collection(), RULES);
@@ -45,7 +45,7 @@ record Forbidden(DocumentKey document, @Nullable PeerKey reader, PeerKey self) i
     }
 
     @Override
-    public boolean mayWrite(Partner partner, DocumentKey key) {
+    public boolean mayWrite(RemotePeer partner, DocumentKey key) {
         return !key.equals(document) || reader != null;
     }
 

@@ -15,7 +15,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.partner.Access;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;

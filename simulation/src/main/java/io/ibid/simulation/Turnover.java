@@ -2,7 +2,7 @@ package io.ibid.simulation;
 
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
-import io.ibid.core.sync.partner.Subscriptions;
+import io.ibid.core.sync.peer.Subscriptions;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 

@@ -64,7 +64,7 @@ class ScopeTest extends SessionScene {
     void the_log_says_once_from_whom_a_scope_keeps_what_he_subscribes_to() {
         star();
         scope(device, "cars", SyncScope.BIG_PEER_ONLY);
-        List<String> warnings = Warnings.of("io.ibid.core.sync.supply", () -> {
+        List<String> warnings = Warnings.of("io.ibid.core.sync.send", () -> {
             insertCars(device, 200);
             lab.run(2_000);
         });

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.partner.Access;
-import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -190,7 +190,7 @@ class UnsyncedEvictionTest extends SessionScene {
         device = lab.peer(false);
         remote.guard(new Access() {
             @Override
-            public boolean isInScope(Partner partner, String collection) {
+            public boolean isInScope(RemotePeer partner, String collection) {
                 return true;
             }
 
@@ -200,12 +200,12 @@ class UnsyncedEvictionTest extends SessionScene {
             }
 
             @Override
-            public boolean mayRead(Partner partner, DocumentKey key) {
+            public boolean mayRead(RemotePeer partner, DocumentKey key) {
                 return true;
             }
 
             @Override
-            public boolean mayWrite(Partner partner, DocumentKey key) {
+            public boolean mayWrite(RemotePeer partner, DocumentKey key) {
                 return !key.id().value().toString().contains("forbidden");
             }
         });

@@ -32,7 +32,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.direction.InitialSync;
+import io.ibid.core.sync.shared.InitialSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

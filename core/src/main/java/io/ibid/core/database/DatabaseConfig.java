@@ -6,8 +6,8 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.direction.SyncConfig;
-import io.ibid.core.sync.partner.Access;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**

@@ -3,7 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ final class Admission {
     private static final String DUPLICATE = "there is another link between the two peers";
 
     private final PeerKey own;
-    private final Penalties penalties;
+    private final ViolationBackoff penalties;
     private final List<Session> sessions;
     private final Clock clock;
     private final Runnable copied;
@@ -26,7 +26,7 @@ final class Admission {
      * @param sessions all there are now; not copied
      * @param copied told when another process runs under our key
      */
-    Admission(PeerKey own, Penalties penalties, List<Session> sessions, Clock clock, Runnable copied) {
+    Admission(PeerKey own, ViolationBackoff penalties, List<Session> sessions, Clock clock, Runnable copied) {
         this.own = own;
         this.penalties = penalties;
         this.sessions = sessions;
@@ -83,7 +83,7 @@ final class Admission {
     }
 
     static boolean isWith(Session session, PeerKey peer) {
-        Partner partner = session.partner();
+        RemotePeer partner = session.partner();
         return partner != null && partner.peerKey().equals(peer);
     }
 }

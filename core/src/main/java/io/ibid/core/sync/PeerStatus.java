@@ -4,11 +4,11 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.receive.ReceiveSide;
+import io.ibid.core.sync.receive.Receiver;
+import io.ibid.core.sync.send.BacklogEstimate;
+import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.send.SenderStatistics;
 import io.ibid.core.sync.session.Session;
-import io.ibid.core.sync.supply.SupplySide;
-import io.ibid.core.sync.supply.SupplyTally;
-import io.ibid.core.sync.supply.Waiting;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -31,7 +31,7 @@ record PeerStatus(
         long sentBytes,
         long receivedBytes,
         String lastError,
-        List<Waiting.Place> places,
+        List<BacklogEstimate.Place> places,
         @Nullable Counted session) {
 
     /**
@@ -44,7 +44,7 @@ record PeerStatus(
     record Counted(
             String transport,
             String address,
-            Waiting unacknowledged,
+            BacklogEstimate unacknowledged,
             long causalGaps,
             Value.Struct refused,
             long byScope,
@@ -53,12 +53,12 @@ record PeerStatus(
 
         private static final Value.Struct NOTHING_REFUSED = refused(new Refusals());
 
-        static Counted of(Session session, SupplyTally tally) {
-            ReceiveSide receive = session.receive();
+        static Counted of(Session session, SenderStatistics tally) {
+            Receiver receive = session.receive();
             return new Counted(
                     session.link().transport(),
                     session.link().remoteAddress(),
-                    new Waiting(tally.unacknowledgedDocuments(), tally.unacknowledgedBytes()),
+                    new BacklogEstimate(tally.unacknowledgedDocuments(), tally.unacknowledgedBytes()),
                     receive == null ? 0 : receive.causalGaps(),
                     receive == null || receive.refusals().isEmpty() ? NOTHING_REFUSED : refused(receive.refusals()),
                     tally.withheldByScope(),
@@ -75,11 +75,11 @@ record PeerStatus(
         }
     }
 
-    static PeerStatus of(Partners.Known known, @Nullable Session session, String status) {
-        SupplySide supply = session == null ? null : session.supply();
+    static PeerStatus of(PeerRegistry.Known known, @Nullable Session session, String status) {
+        Sender supply = session == null ? null : session.supply();
         long sentBytes = known.sentBytes;
         long receivedBytes = known.receivedBytes;
-        List<Waiting.Place> places = lastPlaces(known);
+        List<BacklogEstimate.Place> places = lastPlaces(known);
         Counted counted = null;
         if (session != null && supply != null) {
             sentBytes += session.link().sentBytes();
@@ -101,13 +101,13 @@ record PeerStatus(
     }
 
     /** What was sent and not acknowledged comes again. A server takes everything, also one that was met before this process. */
-    private static List<Waiting.Place> lastPlaces(Partners.Known known) {
+    private static List<BacklogEstimate.Place> lastPlaces(PeerRegistry.Known known) {
         if (known.lastPlaces.isEmpty() && known.isServer) {
-            return List.of(new Waiting.Place(null, known.acknowledged, null));
+            return List.of(new BacklogEstimate.Place(null, known.acknowledged, null));
         }
         return known.lastPlaces.stream()
-                .map(place ->
-                        new Waiting.Place(place.collections(), Math.min(place.commit(), known.acknowledged), null))
+                .map(place -> new BacklogEstimate.Place(
+                        place.collections(), Math.min(place.commit(), known.acknowledged), null))
                 .toList();
     }
 
@@ -141,12 +141,12 @@ record PeerStatus(
     private Value.Struct lag(Published now) {
         Value.Struct.Builder lag =
                 Value.Struct.builder().put("commits", Value.of(Math.max(0, now.commitId() - acknowledged)));
-        Waiting unacknowledged = session == null ? Waiting.NOTHING : session.unacknowledged();
+        BacklogEstimate unacknowledged = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
         if (session != null || !places.isEmpty()) {
             long documents = unacknowledged.documents();
             long bytes = unacknowledged.bytes();
-            for (Waiting.Place place : places) {
-                Waiting beyond = Waiting.beyond(now, place, storeId, SyncThreshold.LAG_DOCUMENTS);
+            for (BacklogEstimate.Place place : places) {
+                BacklogEstimate beyond = BacklogEstimate.beyond(now, place, storeId, SyncThreshold.LAG_DOCUMENTS);
                 documents += beyond.documents();
                 bytes += beyond.bytes();
             }

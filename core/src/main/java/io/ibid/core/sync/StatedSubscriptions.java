@@ -7,7 +7,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.partner.Subscriptions;
+import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatedSubscriptions implements SystemCollection {
     private final Subscriptions subscriptions;
-    private final Partners partners;
+    private final PeerRegistry partners;
     private final Timers timers;
     private final Supplier<StatementOptions> options;
     /** By the ids of their rows. */
@@ -35,7 +35,7 @@ final class StatedSubscriptions implements SystemCollection {
     private final ConcurrentSkipListSet<String> leaving = new ConcurrentSkipListSet<>();
 
     StatedSubscriptions(
-            Subscriptions subscriptions, Partners partners, Timers timers, Supplier<StatementOptions> options) {
+            Subscriptions subscriptions, PeerRegistry partners, Timers timers, Supplier<StatementOptions> options) {
         this.subscriptions = subscriptions;
         this.partners = partners;
         this.timers = timers;

@@ -2,10 +2,10 @@ package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.direction.Preview;
-import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.receive.ReceiveSide;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,13 +60,13 @@ record StatusRows(
             boolean isRunning,
             List<Session> sessions,
             List<SubscriptionQuery> wanted,
-            Preview preview,
+            ProgressiveSync preview,
             List<AddressStatus> addresses) {}
 
-    static StatusRows of(List<Partners.Known> partners, Input input) {
+    static StatusRows of(List<PeerRegistry.Known> partners, Input input) {
         SortedMap<PeerKey, Session> connected = new TreeMap<>();
         for (Session session : input.sessions()) {
-            Partner partner = session.partner();
+            RemotePeer partner = session.partner();
             if (session.isConnected() && partner != null) {
                 connected.put(partner.peerKey(), session);
             }
@@ -74,7 +74,7 @@ record StatusRows(
         List<PartnerStatus> info = new ArrayList<>();
         SortedMap<String, Long> gaps = new TreeMap<>();
         List<PeerStatus> peers = new ArrayList<>();
-        for (Partners.Known known : partners) {
+        for (PeerRegistry.Known known : partners) {
             Session session = connected.get(known.key);
             String status = session != null ? "Connected" : input.isRunning() ? "Not Connected" : "Disabled";
             info.add(status(known, session, status));
@@ -96,8 +96,8 @@ record StatusRows(
                 Collections.unmodifiableSortedMap(gaps));
     }
 
-    private static PartnerStatus status(Partners.Known known, @Nullable Session session, String status) {
-        ReceiveSide receive = session == null ? null : session.receive();
+    private static PartnerStatus status(PeerRegistry.Known known, @Nullable Session session, String status) {
+        Receiver receive = session == null ? null : session.receive();
         long receivedMs = Math.max(known.lastReceivedMs, receive == null ? 0 : receive.lastContentWallMs());
         return new PartnerStatus(known.key.toString(), known.isServer, status, known.synced(), receivedMs);
     }

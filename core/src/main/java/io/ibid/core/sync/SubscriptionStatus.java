@@ -2,10 +2,10 @@ package io.ibid.core.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.direction.Preview;
-import io.ibid.core.sync.partner.QueryKey;
-import io.ibid.core.sync.receive.ReceiveSide;
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +21,11 @@ record SubscriptionStatus(SubscriptionQuery query, List<Supplier> suppliers, boo
         }
     }
 
-    static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> connected, Preview preview) {
+    static SubscriptionStatus of(
+            SubscriptionQuery query, SortedMap<PeerKey, Session> connected, ProgressiveSync preview) {
         List<Supplier> suppliers = new ArrayList<>();
         connected.forEach((key, session) -> {
-            ReceiveSide receive = session.receive();
+            Receiver receive = session.receive();
             suppliers.add(new Supplier(key, receive == null ? -1 : receive.completeUpTo(query)));
         });
         return new SubscriptionStatus(query, List.copyOf(suppliers), preview.shows(QueryKey.of(query)));

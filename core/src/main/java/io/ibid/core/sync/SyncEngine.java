@@ -19,22 +19,22 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.direction.Deliveries;
-import io.ibid.core.sync.direction.Downloads;
-import io.ibid.core.sync.direction.InitialSync;
-import io.ibid.core.sync.direction.Scratch;
-import io.ibid.core.sync.direction.SetAsideLedger;
-import io.ibid.core.sync.direction.Supplies;
-import io.ibid.core.sync.direction.SyncConfig;
-import io.ibid.core.sync.partner.Access;
-import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.partner.RoutingFields;
-import io.ibid.core.sync.partner.ScopedAccess;
-import io.ibid.core.sync.partner.Subscriptions;
-import io.ibid.core.sync.partner.TombstoneLife;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.RoutingFields;
+import io.ibid.core.sync.peer.ScopedAccess;
+import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
 import io.ibid.core.sync.session.SideChannel;
+import io.ibid.core.sync.shared.BackfillRegistry;
+import io.ibid.core.sync.shared.Deliveries;
+import io.ibid.core.sync.shared.InitialSync;
+import io.ibid.core.sync.shared.Scratch;
+import io.ibid.core.sync.shared.SetAsideLedger;
+import io.ibid.core.sync.shared.Supplies;
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,18 +62,18 @@ public final class SyncEngine {
     private final RoutingFields routing = new RoutingFields();
     private final Subscriptions subscriptions;
     private final StatedSubscriptions stated;
-    private final Partners partners;
+    private final PeerRegistry partners;
     private final Degradations degradations;
-    private final Downloads downloads;
+    private final BackfillRegistry downloads;
     private final Deliveries deliveries;
-    private final Penalties penalties = new Penalties();
-    private final Farewells farewells = new Farewells();
+    private final ViolationBackoff penalties = new ViolationBackoff();
+    private final DisconnectLog farewells = new DisconnectLog();
     private final List<Session> sessions = new ArrayList<>();
     private final Admission admission;
-    private final Renewals renewals;
-    private final TombstoneLife tombstones;
+    private final StoreIdRenewal renewals;
+    private final TombstoneTtl tombstones;
     private final Supplies supplies = new Supplies();
-    private final Diallings diallings;
+    private final Dialers diallings;
     private final Host host = new Host();
     private final List<SideChannel> sideChannels = new ArrayList<>();
     private boolean running;
@@ -101,15 +101,15 @@ public final class SyncEngine {
         this.degradations = new Degradations(config.peerKey());
         this.scratch =
                 new Scratch(env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
-        this.tombstones = new TombstoneLife(config.isServer(), config.tombstoneTtlHours());
-        this.diallings = new Diallings(env, this::connected, host::changed);
+        this.tombstones = new TombstoneTtl(config.isServer(), config.tombstoneTtlHours());
+        this.diallings = new Dialers(env, this::connected, host::changed);
         this.subscriptions = new Subscriptions(routing, env.timers(), this::wantedChanged);
         try (Published now = published.get()) {
             this.deliveries = new Deliveries(config.isServer(), env.clock(), writer, now);
-            this.downloads = new Downloads(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
-            this.partners = new Partners(env, published, now, degradations, this::rowsInput, writer);
+            this.downloads = new BackfillRegistry(scratch, env.clock(), env.timers(), now.tokens(), this::previewEnded);
+            this.partners = new PeerRegistry(env, published, now, degradations, this::rowsInput, writer);
         }
-        this.renewals = new Renewals(env.clock(), writer, () -> {
+        this.renewals = new StoreIdRenewal(env.clock(), writer, () -> {
             List.copyOf(sessions).forEach(session -> session.fail(FaultCode.BUSY, "this store goes on under a new id"));
             downloads.renewed();
         });
@@ -169,7 +169,7 @@ public final class SyncEngine {
         return session;
     }
 
-    private Session connected(Link link, Dialling dialling) {
+    private Session connected(Link link, Dialer dialling) {
         Session session = new Session(host, link, dialling.address());
         sessions.add(session);
         return session;
@@ -198,7 +198,7 @@ public final class SyncEngine {
     }
 
     /** How long tombstones are kept. */
-    public TombstoneLife tombstones() {
+    public TombstoneTtl tombstones() {
         return tombstones;
     }
 
@@ -221,7 +221,7 @@ public final class SyncEngine {
     public Reaper.Guard forgettable() {
         long delivered =
                 sessions.stream().mapToLong(Session::deliveredUpTo).min().orElse(Long.MAX_VALUE);
-        return new Forgettable(delivered, partners.anchor(), degradations, access.scopes(), ablation);
+        return new PurgeHorizon(delivered, partners.anchor(), degradations, access.scopes(), ablation);
     }
 
     /** These tombstones were purged, so nobody waits for them any more. */
@@ -326,7 +326,7 @@ public final class SyncEngine {
         }
 
         @Override
-        public Downloads downloads() {
+        public BackfillRegistry downloads() {
             return downloads;
         }
 
@@ -336,7 +336,7 @@ public final class SyncEngine {
         }
 
         @Override
-        public List<SubscriptionQuery> wantedOf(Partner partner) {
+        public List<SubscriptionQuery> wantedOf(RemotePeer partner) {
             return subscriptions.wantedOf(partner);
         }
 
@@ -347,7 +347,7 @@ public final class SyncEngine {
 
         @Override
         public void greeted(Session session, byte[] nonce) {
-            Partner partner = session.greeted();
+            RemotePeer partner = session.greeted();
             admission.check(session, partner.peerKey(), nonce);
             if (!session.isEnded()) {
                 farewells.greeted(session);
@@ -366,12 +366,12 @@ public final class SyncEngine {
         }
 
         @Override
-        public void acknowledged(Partner partner, long commit, boolean delivered) {
+        public void acknowledged(RemotePeer partner, long commit, boolean delivered) {
             partners.acknowledged(partner, commit, delivered);
         }
 
         @Override
-        public SetAsideLedger setAside(Partner partner) {
+        public SetAsideLedger setAside(RemotePeer partner) {
             return partners.ledger(partner);
         }
 
@@ -386,13 +386,13 @@ public final class SyncEngine {
         }
 
         @Override
-        public void blamed(Partner partner, String what) {
+        public void blamed(RemotePeer partner, String what) {
             partners.failed(partner, what);
         }
 
         @Override
         public void violated(Session session, String what) {
-            Partner partner = session.partner();
+            RemotePeer partner = session.partner();
             log.warn("{} broke the protocol and was cut: {}", session, what);
             if (partner != null) {
                 penalties.add(partner.peerKey(), what, env.clock().monotonicMs());
@@ -411,7 +411,7 @@ public final class SyncEngine {
         }
 
         @Override
-        public TombstoneLife tombstones() {
+        public TombstoneTtl tombstones() {
             return tombstones;
         }
 
@@ -426,7 +426,7 @@ public final class SyncEngine {
                 farewells.log(
                         session, code, (byPartner ? "the partner ended the session: " : "session ended: ") + text);
             }
-            Partner partner = session.partner();
+            RemotePeer partner = session.partner();
             if (partner != null && code.isShown(byPartner)) {
                 partners.failed(partner, text);
             }
@@ -434,7 +434,7 @@ public final class SyncEngine {
 
         @Override
         public void broken(Session session, String reason) {
-            Partner partner = session.partner();
+            RemotePeer partner = session.partner();
             if (partner != null && running) {
                 partners.failed(partner, reason);
             }
@@ -445,7 +445,7 @@ public final class SyncEngine {
             sessions.remove(session);
             partners.left(session);
             diallings.ended(session, reason, sessions);
-            Partner partner = session.partner();
+            RemotePeer partner = session.partner();
             if (partner != null) {
                 discardIfReplaced(partner.peerKey(), partner.storeId());
             }

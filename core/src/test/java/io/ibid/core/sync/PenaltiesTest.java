@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class PenaltiesTest {
     private static final PeerKey RUDE = key(1);
 
-    private final Penalties penalties = new Penalties();
+    private final ViolationBackoff penalties = new ViolationBackoff();
 
     private static PeerKey key(int number) {
         byte[] bytes = new byte[33];

@@ -1,10 +1,10 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.reconcile.HashFilter;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SessionKey;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * loop, once all that is staged is where it stays. Loop only.
  */
 final class HeldReply {
-    private final DirectionHost host;
-    private final Conversation session;
+    private final SyncHost host;
+    private final SessionContext session;
     private final ReceiveLanes lanes;
-    private final OwnQueries queries;
+    private final LocalSubscriptions queries;
     private final SessionKey key;
-    private final Stocktaking stocktaking;
+    private final Barrier stocktaking;
 
     private Message.@Nullable Held waiting;
     private boolean isAnswering;
@@ -34,12 +34,12 @@ final class HeldReply {
     private boolean closed;
 
     HeldReply(
-            DirectionHost host,
-            Conversation session,
+            SyncHost host,
+            SessionContext session,
             ReceiveLanes lanes,
-            OwnQueries queries,
+            LocalSubscriptions queries,
             SessionKey key,
-            Stocktaking stocktaking) {
+            Barrier stocktaking) {
         this.host = host;
         this.session = session;
         this.lanes = lanes;

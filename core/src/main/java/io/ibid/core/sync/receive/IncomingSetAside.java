@@ -4,11 +4,11 @@ import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.direction.SetAsideLedger;
-import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.partner.SetAsideList;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.SetAsideList;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SetAsideLedger;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
 import java.util.ArrayList;
@@ -24,12 +24,12 @@ import java.util.TreeMap;
  * has missed a report notices that in its next session. Loop only.
  */
 final class IncomingSetAside {
-    private final DirectionHost host;
-    private final Conversation session;
-    private final Partner partner;
+    private final SyncHost host;
+    private final SessionContext session;
+    private final RemotePeer partner;
     private final SetAsideLedger ledger;
 
-    IncomingSetAside(DirectionHost host, Conversation session, Partner partner) {
+    IncomingSetAside(SyncHost host, SessionContext session, RemotePeer partner) {
         this.host = host;
         this.session = session;
         this.partner = partner;

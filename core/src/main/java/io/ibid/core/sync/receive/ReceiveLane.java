@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.direction.CreditWindow;
-import io.ibid.core.sync.partner.QueryKey;
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.shared.CreditWindow;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,7 +54,7 @@ final class ReceiveLane {
     }
 
     /** Goes on with a download of an earlier session. */
-    void carryOn(Download download) {
+    void carryOn(InterruptedBackfill download) {
         staging.adopt(download.staged());
         reach(download.reached());
         tags = download.tags();
@@ -118,9 +118,11 @@ final class ReceiveLane {
 
     /** What is here of it, for another session; null when that would have to begin again. */
     @Nullable
-    Download leave(SortedSet<QueryKey> keys) {
+    InterruptedBackfill leave(SortedSet<QueryKey> keys) {
         Message.Milestone place = reached();
-        return place == null || keys.isEmpty() ? null : new Download(keys, staging.take(), place, tags, needed);
+        return place == null || keys.isEmpty()
+                ? null
+                : new InterruptedBackfill(keys, staging.take(), place, tags, needed);
     }
 
     /**
@@ -129,9 +131,9 @@ final class ReceiveLane {
      * @param keys its queries, as far as they are wanted
      * @param cut what the supplier has said
      */
-    Download close(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> filter) {
+    InterruptedBackfill close(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> filter) {
         Message.Milestone end = new Message.Milestone(cut.commit(), null, cut.commit(), cut.chain());
-        return new Download(
+        return new InterruptedBackfill(
                 isResumable ? keys : Collections.emptySortedSet(),
                 new ArrayList<>(staging.take()),
                 end,

@@ -1,8 +1,8 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.direction.CreditWindow;
-import io.ibid.core.sync.direction.Scratch;
+import io.ibid.core.sync.shared.CreditWindow;
+import io.ibid.core.sync.shared.Scratch;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class ReceiveLanes {
     private static final int LIVE = 0;
 
-    private final OwnQueries own;
+    private final LocalSubscriptions own;
     private final Function<CreditWindow, ReceiveLane> lanes;
     /** The open ones, by number. */
     private final ByLane<ReceiveLane> byNumber = new ByLane<>();
@@ -33,9 +33,9 @@ final class ReceiveLanes {
     private boolean hasBegunEverything;
     private List<Segment> unit = List.of();
     /** The backfills that are a part of the unit. */
-    private List<Download> closed = List.of();
+    private List<InterruptedBackfill> closed = List.of();
 
-    ReceiveLanes(OwnQueries own, long creditBytes, Function<CreditWindow, ReceiveLane> lanes) {
+    ReceiveLanes(LocalSubscriptions own, long creditBytes, Function<CreditWindow, ReceiveLane> lanes) {
         this.own = own;
         this.creditBytes = creditBytes;
         this.lanes = lanes;
@@ -124,7 +124,7 @@ final class ReceiveLanes {
         List<Segment> backfill = List.of();
         if (cut.backfillLane() != LIVE) {
             ReceiveLane lane = get(cut.backfillLane(), "CUT");
-            Download whole = lane.close(own.keysOf(lane.queries()), cut, filter);
+            InterruptedBackfill whole = lane.close(own.keysOf(lane.queries()), cut, filter);
             closed = Stream.concat(closed.stream(), Stream.of(whole)).toList();
             byNumber.remove(cut.backfillLane());
             backfill = whole.staged();
@@ -171,15 +171,16 @@ final class ReceiveLanes {
      *
      * @param isApplying whether something is being applied, and nobody knows yet whether it fits
      */
-    List<Download> leave(boolean isApplying) {
-        List<Download> left = new ArrayList<>();
+    List<InterruptedBackfill> leave(boolean isApplying) {
+        List<InterruptedBackfill> left = new ArrayList<>();
         for (ReceiveLane lane : backfills()) {
-            Download download = isApplying && lane.showsEarly() ? null : lane.leave(own.keysOf(lane.queries()));
+            InterruptedBackfill download =
+                    isApplying && lane.showsEarly() ? null : lane.leave(own.keysOf(lane.queries()));
             if (download != null) {
                 left.add(download);
             }
         }
-        for (Download whole : closed) {
+        for (InterruptedBackfill whole : closed) {
             if (!isApplying && !whole.queries().isEmpty()) {
                 unit.removeAll(whole.staged());
                 left.add(whole);

@@ -3,15 +3,15 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.direction.Selection;
-import io.ibid.core.sync.direction.SessionKey;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
+import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SessionKey;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -42,11 +42,11 @@ final class ReceiveReconciliation {
     /** Who has so many times more than the supplier lets it send all rather than walk over its own documents. */
     private static final int OWN_PER_THEIRS_MAX = 8;
 
-    private final DirectionHost host;
-    private final Conversation session;
-    private final OwnQueries queries;
+    private final SyncHost host;
+    private final SessionContext session;
+    private final LocalSubscriptions queries;
     private final SessionKey key;
-    private final Stocktaking stocktaking;
+    private final Barrier stocktaking;
     private final Queue<Long> waiting = new ArrayDeque<>(1);
     private @Nullable Run run;
     private long theirDocuments;
@@ -90,7 +90,7 @@ final class ReceiveReconciliation {
     }
 
     ReceiveReconciliation(
-            DirectionHost host, Conversation session, OwnQueries queries, SessionKey key, Stocktaking stocktaking) {
+            SyncHost host, SessionContext session, LocalSubscriptions queries, SessionKey key, Barrier stocktaking) {
         this.host = host;
         this.session = session;
         this.queries = queries;

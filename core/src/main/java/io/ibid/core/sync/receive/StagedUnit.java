@@ -9,7 +9,7 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedUnit implements IncomingUnit {
     private final Storage scratch;
-    private final Partner partner;
+    private final RemotePeer partner;
     private final Reception reception;
     private final List<Segment> segments;
     private final SortedMap<DocumentKey, Long> forgotten;
@@ -41,7 +41,7 @@ final class StagedUnit implements IncomingUnit {
      */
     StagedUnit(
             Storage scratch,
-            Partner partner,
+            RemotePeer partner,
             Reception reception,
             List<Segment> segments,
             SortedMap<DocumentKey, Long> forgotten,
@@ -85,7 +85,7 @@ final class StagedUnit implements IncomingUnit {
      * As holder of the turn. When nothing in the unit is new there is no commit that could tell which of its documents the supplier is
      * behind on; they are collected here.
      */
-    Proposal decide(Head head, Discoveries found) {
+    Proposal decide(Head head, UnitFindings found) {
         Proposal proposal = head.unit(this, found.refusals);
         if (proposal instanceof Change.Unit unit) {
             found.late = unit.late();

@@ -6,9 +6,9 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.direction.DirectionHost;
-import io.ibid.core.sync.direction.Selection;
+import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * number of them: each page is read off the loop, and is in the store before the next one is read. Loop only.
  */
 final class SurplusOffer {
-    private final DirectionHost host;
-    private final Conversation session;
+    private final SyncHost host;
+    private final SessionContext session;
     private final Selection selection;
     private final Predicate<Record> isOffered;
     private final Runnable done;
@@ -39,7 +39,7 @@ final class SurplusOffer {
      * @param done called when all are enqueued, unless the session ends first
      */
     SurplusOffer(
-            DirectionHost host, Conversation session, Selection selection, Predicate<Record> isOffered, Runnable done) {
+            SyncHost host, SessionContext session, Selection selection, Predicate<Record> isOffered, Runnable done) {
         this.host = host;
         this.session = session;
         this.selection = selection;

@@ -1,17 +1,17 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.store.Commit;
-import io.ibid.core.sync.receive.ReceiveSide;
-import io.ibid.core.sync.supply.SupplySide;
+import io.ibid.core.sync.receive.Receiver;
+import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Reconciling;
 
 /**
  * The two directions of a session, once both sides have said HELLO. A message's number alone decides who may send it: what only a
- * supplier says goes to our {@link ReceiveSide}, the rest to our {@link SupplySide}, and each knows when it may come. Loop only.
+ * supplier says goes to our {@link Receiver}, the rest to our {@link Sender}, and each knows when it may come. Loop only.
  */
-record Directions(SupplySide supply, ReceiveSide receive) {
+record Directions(Sender supply, Receiver receive) {
 
     void on(Message message) {
         switch (message) {

@@ -6,11 +6,11 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.direction.Conversation;
-import io.ibid.core.sync.direction.SessionKey;
-import io.ibid.core.sync.partner.Partner;
-import io.ibid.core.sync.receive.ReceiveSide;
-import io.ibid.core.sync.supply.SupplySide;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.receive.Receiver;
+import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  *
  * <p>A partner that breaks the protocol gets an ERROR that names what it did, and the link is closed; no other session notices.
  */
-public final class Session implements Link.Handler, Conversation {
+public final class Session implements Link.Handler, SessionContext {
     private static final Logger log = Logs.of(Session.class);
 
     private static final long DENIED_RETRY_MS = 1_000;
@@ -38,12 +38,12 @@ public final class Session implements Link.Handler, Conversation {
     private final Link link;
     private final FrameWriter out;
     private final FrameReader in;
-    private final Greeting greeting;
-    private final LinkWatch linkWatch;
-    private final SideTalk sideTalk;
+    private final Handshake greeting;
+    private final Keepalive linkWatch;
+    private final ChannelMultiplexer sideTalk;
     private final String dialled;
 
-    private @Nullable Partner partner;
+    private @Nullable RemotePeer partner;
     private @Nullable Directions directions;
     private boolean compresses;
     private boolean ended;
@@ -61,11 +61,11 @@ public final class Session implements Link.Handler, Conversation {
         this.host = host;
         this.link = link;
         this.dialled = dialled;
-        this.sideTalk = new SideTalk(host);
+        this.sideTalk = new ChannelMultiplexer(host);
         this.in = new FrameReader(host.ablation());
-        this.greeting = new Greeting(host, link);
+        this.greeting = new Handshake(host, link);
         this.out = new FrameWriter(greeting.hlc());
-        this.linkWatch = new LinkWatch(now());
+        this.linkWatch = new Keepalive(now());
         event(() -> {
             send(greeting.hello());
             host.sideChannels().forEach(channel -> out.introduce(channel.introduction()));
@@ -98,7 +98,7 @@ public final class Session implements Link.Handler, Conversation {
     public void received(byte[] frame) {
         event(() -> {
             linkWatch.received(now());
-            if (SideTalk.isAside(frame)) {
+            if (ChannelMultiplexer.isAside(frame)) {
                 sideTalk.received(frame);
                 return;
             }
@@ -202,7 +202,7 @@ public final class Session implements Link.Handler, Conversation {
     }
 
     private void greet(Message.Hello hello) {
-        Partner greeted = greeting.partner(hello);
+        RemotePeer greeted = greeting.partner(hello);
         partner = greeted;
         host.greeted(this, hello.nonce());
         if (ended) {
@@ -211,8 +211,8 @@ public final class Session implements Link.Handler, Conversation {
         greeting.compareClocks(hello, greeted);
         compresses = greeting.compresses(hello);
         SessionKey key = greeting.key(hello, link.isDialler());
-        Directions both = new Directions(
-                new SupplySide(host, this, greeted, key, out), new ReceiveSide(host, this, greeted, key));
+        Directions both =
+                new Directions(new Sender(host, this, greeted, key, out), new Receiver(host, this, greeted, key));
         directions = both;
         both.receive().start();
         sideTalk.begin(this, greeted);
@@ -272,18 +272,18 @@ public final class Session implements Link.Handler, Conversation {
 
     /** Looks at the link: says what is to be done, and when to look again. */
     private void watch() {
-        SupplySide supplying = supply();
-        LinkWatch.Verdict verdict = linkWatch.look(now(), partner != null, supplying != null && supplying.isResumed());
+        Sender supplying = supply();
+        Keepalive.Verdict verdict = linkWatch.look(now(), partner != null, supplying != null && supplying.isResumed());
         if (!out.isForgotten() && out.size() == 0 && supplying != null && supplying.isQuiet()) {
             out.forget();
         }
         switch (verdict) {
-            case LinkWatch.Verdict.Overdue overdue -> fail(FaultCode.BUSY, overdue.what());
-            case LinkWatch.Verdict.Dead dead -> {
+            case Keepalive.Verdict.Overdue overdue -> fail(FaultCode.BUSY, overdue.what());
+            case Keepalive.Verdict.Dead dead -> {
                 host.broken(this, dead.what());
                 end(dead.what());
             }
-            case LinkWatch.Verdict.Fine fine -> {
+            case Keepalive.Verdict.Fine fine -> {
                 if (fine.asks()) {
                     send(new Message.Ping(false, now()));
                 }
@@ -365,12 +365,12 @@ public final class Session implements Link.Handler, Conversation {
     }
 
     @Nullable
-    public Partner partner() {
+    public RemotePeer partner() {
         return partner;
     }
 
     /** The partner, once both sides have said HELLO. */
-    public Partner greeted() {
+    public RemotePeer greeted() {
         return Objects.requireNonNull(partner, "a session without a partner");
     }
 
@@ -386,12 +386,12 @@ public final class Session implements Link.Handler, Conversation {
     }
 
     @Nullable
-    public SupplySide supply() {
+    public Sender supply() {
         return directions == null ? null : directions.supply();
     }
 
     @Nullable
-    public ReceiveSide receive() {
+    public Receiver receive() {
         return directions == null ? null : directions.receive();
     }
 

@@ -1,12 +1,12 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.sync.direction.DirectionHost;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
 /** What a session needs of the database around it. Loop only. */
-public interface SessionHost extends DirectionHost {
+public interface SessionHost extends SyncHost {
 
     /** Both sides have said HELLO. Fails the session when it shall not go on. */
     void greeted(Session session, byte[] nonce);

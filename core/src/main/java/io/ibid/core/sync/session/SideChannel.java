@@ -2,7 +2,7 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.env.Channel;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.partner.Partner;
+import io.ibid.core.sync.peer.RemotePeer;
 
 /**
  * Something else that partners talk about on the link of their session, on a channel of its own. Its frames are opaque here; the session
@@ -23,7 +23,7 @@ public interface SideChannel {
 
     /** The way to the partner. */
     interface Line {
-        Partner partner();
+        RemotePeer partner();
 
         /** What carries the link, see {@link io.ibid.core.env.Link#transport}. */
         String transport();

@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.sync;
 import io.ibid.core.database.Database;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.partner.Subscriptions;
+import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.PeerAddress;

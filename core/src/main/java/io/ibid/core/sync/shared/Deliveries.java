@@ -1,0 +1,172 @@
+package io.ibid.core.sync.shared;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.DeliveryStatus;
+import io.ibid.core.store.decision.ReleaseDecision;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+
+/**
+ * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained documents. A change
+ * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/consistency.md.
+ *
+ * <p>Loop only, except the methods of {@link DeliveryStatus} and those that say so.
+ */
+public final class Deliveries implements DeliveryStatus {
+    private static final Logger log = Logs.of(Deliveries.class);
+
+    private final boolean isServer;
+    private final Clock clock;
+    private final Writer writer;
+    private final Map<PeerKey, Receipt> receipts = new ConcurrentSkipListMap<>();
+    private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
+
+    // Both only ever become true.
+    private volatile boolean expectsRemotePeer;
+    private volatile boolean expectsServer;
+
+    /**
+     * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them through.
+     *
+     * @param wanted callable by any thread
+     */
+    private record Receipt(
+            StoreId store, boolean isServer, long commit, Predicate<Record> wanted, SyncScopes scopes, long wallMs) {
+        boolean covers(Record record, long upTo) {
+            return upTo <= commit && scopes.of(record.key().collection()).admits(isServer) && wanted.test(record);
+        }
+    }
+
+    /** @param opened the store as it was opened */
+    public Deliveries(boolean isServer, Clock clock, Writer writer, Published opened) {
+        this.isServer = isServer;
+        this.clock = clock;
+        this.writer = writer;
+        List<Acknowledgement> saved = opened.acknowledgements();
+        expectsRemotePeer = !saved.isEmpty()
+                || !opened.tokens().isEmpty()
+                || opened.retained().count() > 0;
+        for (Acknowledgement row : saved) {
+            // What other peers wanted is not stored, so their acknowledgements prove nothing about a single document.
+            if (row.isFormerServer()) {
+                expectServer();
+            } else if (row.isServer()) {
+                expectServer();
+                receipts.put(PeerKey.of(row.peerKey()), receipt(row.storeId(), true, row.commit(), any -> true));
+            }
+        }
+    }
+
+    private Receipt receipt(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
+        return new Receipt(store, ofServer, commit, wanted, scopes, clock.wallMs());
+    }
+
+    // ---- who is expected to get the changes
+
+    /** Any thread. This store listens, dials or subscribes, so its changes are meant to sync. */
+    public void expectRemotePeer() {
+        expectsRemotePeer = true;
+    }
+
+    /** Any thread. This store has a server, even if it has not reached it yet. */
+    public void expectServer() {
+        expectsServer = true;
+        expectsRemotePeer = true;
+    }
+
+    public void restrictTo(SyncScopes next) {
+        scopes = next;
+    }
+
+    public void met(RemotePeer partner) {
+        expectRemotePeer();
+        if (partner.isServer()) {
+            expectServer();
+        }
+        Receipt known = receipts.get(partner.peerKey());
+        if (!isServer && (known == null || !known.store.equals(partner.storeId()))) {
+            receipts.put(partner.peerKey(), receipt(partner.storeId(), partner.isServer(), 0, any -> false));
+        }
+    }
+
+    // ---- what they have
+
+    /** @param wanted the documents that the acknowledgement covers; callable by any thread */
+    public void acknowledged(RemotePeer partner, long commit, Predicate<Record> wanted) {
+        if (!isServer) {
+            receipts.put(partner.peerKey(), receipt(partner.storeId(), partner.isServer(), commit, wanted));
+        }
+    }
+
+    /** Forgets the receipts of peers other than servers that are older than this. */
+    public void expire(long keptMs) {
+        long endMs = clock.wallMs() - keptMs;
+        receipts.values().removeIf(receipt -> !receipt.isServer && receipt.wallMs <= endMs);
+    }
+
+    @Override
+    public boolean isExpected(String collection) {
+        return !isServer
+                && expectsRemotePeer
+                && DocumentKey.isUserCollection(collection)
+                && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY;
+    }
+
+    /** An acknowledgement also passes the documents that the remote peer has refused: evicting one of those discards it. */
+    @Override
+    public boolean isSettled(Record record, long commit) {
+        String collection = record.key().collection();
+        return receipts.values().stream()
+                .anyMatch(receipt -> endsAt(receipt.isServer, collection) && receipt.covers(record, commit));
+    }
+
+    @Override
+    public boolean endsAt(StoreId remote, String collection) {
+        boolean isOfServer =
+                receipts.values().stream().anyMatch(receipt -> receipt.isServer && receipt.store.equals(remote));
+        return isOfServer || endsAt(false, collection);
+    }
+
+    /** Whether a change of the collection is delivered once a remote peer of this role has it. */
+    public boolean endsAt(boolean server, String collection) {
+        SyncScope scope = scopes.of(collection);
+        return scope.admits(server) && (server || !expectsServer || !scope.admits(true));
+    }
+
+    // ---- retained documents
+
+    /** Drops retained copies that are delivered, in several commits if there are many. */
+    public void release(List<RetainedDocuments.Entry> confirmed) {
+        if (confirmed.isEmpty()) {
+            return;
+        }
+        int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
+        writer.submit(new ReleaseDecision(confirmed.subList(0, count)), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn(
+                        "Delivered copies of evicted documents stay on disk until the next session: {}",
+                        cause.getMessage());
+            } else {
+                release(confirmed.subList(count, confirmed.size()));
+            }
+        });
+    }
+}

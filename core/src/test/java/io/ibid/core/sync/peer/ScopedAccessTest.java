@@ -1,0 +1,57 @@
+package io.ibid.core.sync.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class ScopedAccessTest {
+    private static final PeerKey OWN = PeerKey.of(HexFormat.of().parseHex("02" + "07".repeat(32)));
+
+    private final ScopedAccess access = new ScopedAccess(Access.ALL, OWN, true);
+
+    private static RemotePeer partner(boolean isServer) {
+        return new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), isServer, 0, 0);
+    }
+
+    private static DocumentKey told(String peer) {
+        return new DocumentKey(DocumentKey.SMALL_PEER_INFO, DocumentId.of(Value.of(peer)));
+    }
+
+    @Test
+    void a_device_may_read_what_it_has_told_of_itself_and_nothing_of_others() {
+        RemotePeer device = partner(false);
+        assertThat(access.mayRead(device, told(device.peerKey().toString()))).isTrue();
+        assertThat(access.mayRead(device, told("another"))).isFalse();
+        assertThat(access.mayReadAll(device, DocumentKey.SMALL_PEER_INFO)).isFalse();
+        assertThat(access.mayReadAll(device, "cars")).isTrue();
+    }
+
+    @Test
+    void only_the_device_and_servers_may_write_its_information() {
+        RemotePeer device = partner(false);
+        assertThat(access.mayWrite(device, told(device.peerKey().toString()))).isTrue();
+        assertThat(access.mayWrite(device, told("another"))).isFalse();
+        assertThat(access.mayWrite(partner(true), told("another"))).isTrue();
+    }
+
+    @Test
+    void a_device_sends_no_information_but_its_own() {
+        ScopedAccess ofDevice = new ScopedAccess(Access.ALL, OWN, false);
+        assertThat(ofDevice.mayRead(partner(true), told(OWN.toString()))).isTrue();
+        assertThat(ofDevice.mayRead(partner(true), told("another"))).isFalse();
+        assertThat(ofDevice.mayRead(partner(false), told(OWN.toString()))).isFalse();
+    }
+
+    @Test
+    void a_server_may_read_what_all_have_told() {
+        assertThat(access.mayRead(partner(true), told("another"))).isTrue();
+        assertThat(access.mayReadAll(partner(true), DocumentKey.SMALL_PEER_INFO))
+                .isTrue();
+    }
+}

@@ -1,0 +1,64 @@
+package io.ibid.core.sync.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.store.TestStore;
+import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.Message.Reset.Reason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Each reason for which a resume token is good for nothing, also those that peers hardly ever live to hear. */
+class ResumptionTest {
+    private final TestStore store = new TestStore(1);
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    /** What a partner is told that comes with this token. */
+    private @Nullable Reason refusal(StoreId storeId, long commit, int chain) {
+        RemotePeer partner = new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
+        Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
+        try (Published published = store.store.published()) {
+            Message.Reset reset = Resumption.refusal(
+                    resume, List.of(), new FilterTags(Access.ALL, partner), published, Ablation.NONE);
+            return reset == null ? null : reset.reason();
+        }
+    }
+
+    @Test
+    void a_token_must_speak_of_a_commit_that_this_store_has_and_remembers() {
+        long commit = store.upsert("{\"_id\":\"x\"}");
+        StoreId storeId;
+        int chain;
+        try (Published published = store.store.published()) {
+            storeId = published.storeId();
+            chain = published.chainTail(commit).orElseThrow();
+        }
+        assertThat(refusal(storeId, commit, chain)).isNull();
+        assertThat(refusal(new StoreId(3, 4), commit, chain)).isEqualTo(Reason.STORE);
+        assertThat(refusal(storeId, commit + 1, chain)).isEqualTo(Reason.AHEAD);
+        assertThat(refusal(storeId, commit, chain + 1)).isEqualTo(Reason.CHAIN);
+
+        for (int i = 0; i < 2 * CommitChain.BLOCK; i++) {
+            store.upsert("{\"_id\":\"x\",\"i\":" + i + "}");
+        }
+        assertThat(refusal(storeId, commit, chain)).isNull();
+        Reaper reaper = new Reaper(new Reaper.Rule(-1, 100, CommitChain.BLOCK), token -> 0);
+        store.write(reaper.step(store.store.head(), (collection, deletion) -> false));
+        store.upsert("{\"_id\":\"y\"}");
+        assertThat(refusal(storeId, commit, chain)).isEqualTo(Reason.OLD);
+    }
+}
