@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
@@ -122,6 +123,6 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     private void print(String text, Value.Struct json) {
-        spec.commandLine().getOut().println(format == OutputFormat.TABLE ? text : Json.write(json));
+        spec.commandLine().getOut().println(format == OutputFormat.TABLE ? Printable.lines(text) : Printable.json(json));
     }
 }

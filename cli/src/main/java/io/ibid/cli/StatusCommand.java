@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.client.StatementClient;
@@ -82,7 +83,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private void print(Value.Struct status, PrintWriter out) {
         if (format == OutputFormat.JSON) {
-            out.println(Json.write(status));
+            out.println(Printable.json(status));
             return;
         }
         List<Value.Struct> peers = structs(status.get("peers"));

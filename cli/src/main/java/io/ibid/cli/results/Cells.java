@@ -1,5 +1,6 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.terminal.CellWidth;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -19,41 +20,9 @@ final class Cells {
     static String text(Value value) {
         return switch (value) {
             case Value.Missing missing -> "";
-            case Value.Text text -> visible(text.value());
-            default -> visible(Json.write(value));
+            case Value.Text text -> Printable.line(text.value());
+            default -> Printable.json(value);
         };
-    }
-
-    /** A text on one line, with escapes for what would move the cursor or turn the writing direction. */
-    static String visible(String text) {
-        if (text.chars().noneMatch(Cells::isHidden)) {
-            return text;
-        }
-        StringBuilder shown = new StringBuilder(text.length() + 16);
-        for (int i = 0; i < text.length(); i++) {
-            char character = text.charAt(i);
-            switch (character) {
-                case '\n' -> shown.append("\\n");
-                case '\r' -> shown.append("\\r");
-                case '\t' -> shown.append("\\t");
-                default -> {
-                    if (isHidden(character)) {
-                        shown.append(String.format("\\u%04x", (int) character));
-                    } else {
-                        shown.append(character);
-                    }
-                }
-            }
-        }
-        return shown.toString();
-    }
-
-    private static boolean isHidden(int character) {
-        return Character.isISOControl(character)
-                || (character >= 0x2028 && character <= 0x202E)
-                || (character >= 0x2066 && character <= 0x2069)
-                || character == 0x200E
-                || character == 0x200F;
     }
 
     static int width(String text) {

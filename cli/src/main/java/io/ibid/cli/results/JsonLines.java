@@ -1,5 +1,6 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
@@ -7,7 +8,6 @@ import java.io.PrintWriter;
 /** One JSON object a line. */
 final class JsonLines implements RowPrinter {
     private final PrintWriter out;
-    private final StringBuilder line = new StringBuilder();
 
     JsonLines(PrintWriter out) {
         this.out = out;
@@ -15,9 +15,7 @@ final class JsonLines implements RowPrinter {
 
     @Override
     public void add(Value.Struct row) {
-        line.setLength(0);
-        Json.append(line, row);
-        out.append(line.append('\n'));
+        out.append(Printable.json(row) + '\n');
     }
 
     @Override

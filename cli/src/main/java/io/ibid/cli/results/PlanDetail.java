@@ -1,5 +1,6 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.function.Function;
@@ -25,7 +26,7 @@ final class PlanDetail {
             default ->
                 value.equals(Value.Struct.EMPTY)
                         ? ""
-                        : name + "=" + Cells.text(value).replace("`", "");
+                        : Printable.line(name) + "=" + Cells.text(value).replace("`", "");
         };
     }
 

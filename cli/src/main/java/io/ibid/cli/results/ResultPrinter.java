@@ -1,5 +1,7 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.terminal.Count;
 import io.ibid.core.error.IbidException;
@@ -54,7 +56,7 @@ public final class ResultPrinter {
         if (format == OutputFormat.TABLE) {
             out.println(summary(statement, answer, count) + note.get());
         } else if (answer.isMutation()) {
-            out.println(Json.write(Value.Struct.builder()
+            out.println(Printable.json(Value.Struct.builder()
                     .put("mutatedDocumentIds", new Value.Array(answer.mutatedIds()))
                     .put("commitId", Value.of(answer.commitId()))
                     .build()));
@@ -65,7 +67,7 @@ public final class ResultPrinter {
 
     private void printWarnings(Answer answer) {
         for (String warning : answer.warnings()) {
-            err.println("warning: " + warning);
+            Console.warning(err, warning);
         }
         long unlisted = answer.warningsTotal() - answer.warnings().size();
         if (unlisted > 0) {
@@ -86,7 +88,7 @@ public final class ResultPrinter {
         List<Value> ids = answer.mutatedIds();
         String listed = ids.stream()
                 .limit(IDS_SHOWN)
-                .map(id -> Cells.visible(Json.write(id)))
+                .map(Printable::json)
                 .collect(Collectors.joining(", "));
         return Count.of(ids.size(), "document") + " " + verb + (ids.isEmpty() ? "" : ": " + listed)
                 + (ids.size() > IDS_SHOWN ? ", …" : "") + commit;

@@ -1,5 +1,6 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ public final class Table {
 
     /** An empty table with these columns. */
     public Table(List<String> names) {
-        this.names = List.copyOf(names);
+        this.names = names.stream().map(Printable::line).toList();
         this.isNumber = new boolean[names.size()];
         Arrays.fill(isNumber, true);
     }

@@ -1,5 +1,6 @@
 package io.ibid.cli.results;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -64,14 +65,15 @@ final class TablePages implements RowPrinter {
         }
         page.forEach(row ->
                 cells.add(names.stream().map(name -> Cells.text(row.get(name))).toList()));
-        asRecords |= !Grid.fits(names, cells, columns);
+        List<String> labels = names.stream().map(Printable::line).toList();
+        asRecords |= !Grid.fits(labels, cells, columns);
         if (asRecords) {
-            printRecords();
+            printRecords(labels);
         } else {
-            grid.measure(names, cells, isNumber);
+            grid.measure(labels, cells, isNumber);
             if (names.size() > before.size()) {
                 out.append(before.isEmpty() ? "" : "\n")
-                        .append(grid.line(names))
+                        .append(grid.line(labels))
                         .append('\n');
                 out.append(grid.rule()).append('\n');
             }
@@ -98,8 +100,8 @@ final class TablePages implements RowPrinter {
         }
     }
 
-    private void printRecords() {
-        int label = names.stream().mapToInt(Cells::width).max().orElse(0);
+    private void printRecords(List<String> labels) {
+        int label = labels.stream().mapToInt(Cells::width).max().orElse(0);
         int widest = cells.stream()
                 .flatMap(List::stream)
                 .mapToInt(Cells::width)
@@ -109,7 +111,7 @@ final class TablePages implements RowPrinter {
         label = Math.min(label, Math.max(Math.max(1, columns / 3), columns - Grid.GAP.length() - widest));
         long number = rowsPrinted;
         for (List<String> row : cells) {
-            new Record(names, row).print(out, ++number, label, columns);
+            new Record(labels, row).print(out, ++number, label, columns);
         }
     }
 

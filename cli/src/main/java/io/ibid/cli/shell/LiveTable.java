@@ -1,5 +1,6 @@
 package io.ibid.cli.shell;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.results.ColumnOrder;
 import io.ibid.cli.results.Table;
@@ -54,7 +55,7 @@ record LiveTable(String statement, List<Value.Struct> rows, long total, long com
 
     /** The state as one line for programs. */
     String json() {
-        return Json.write(Value.Struct.builder()
+        return Printable.json(Value.Struct.builder()
                 .put("commitId", Value.of(commitId))
                 .put("rows", Value.of(total))
                 .put("items", new Value.Array(List.copyOf(rows)))

@@ -1,5 +1,6 @@
 package io.ibid.cli.shell;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.results.OutputFormat;
@@ -81,7 +82,7 @@ final class Overview {
 
     private static void print(Session session, List<String> names, List<Value.Struct> rows, String noun) {
         if (session.format() == OutputFormat.JSON) {
-            rows.forEach(row -> session.screen().out().println(Json.write(row)));
+            rows.forEach(row -> session.screen().out().println(Printable.json(row)));
             return;
         }
         if (!rows.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ibid.cli.shell;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.results.OutputFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -79,7 +80,7 @@ final class TerminalView implements Screen.LiveView {
         if (display == null) {
             log.fail(sentence);
         } else {
-            failure = sentence.lines().findFirst().orElse("");
+            failure = Printable.line(sentence.lines().findFirst().orElse(""));
             draw();
         }
     }

@@ -1,5 +1,6 @@
 package io.ibid.cli.shell;
 
+import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.Names;
@@ -114,7 +115,8 @@ final class Vocabulary {
         if (kept == null || kept.untilNs() - System.nanoTime() < 0) {
             List<String> words;
             try {
-                words = query.run();
+                // The line editor prints a completion as it is.
+ words = query.run().stream().filter(word -> Printable.line(word).equals(word)).toList();
             } catch (IbidException | CommandFailure unavailable) {
                 words = List.of(); // whoever runs a statement is told; a key that was pressed is no place for it
             }

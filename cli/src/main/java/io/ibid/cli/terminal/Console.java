@@ -38,6 +38,11 @@ public final class Console {
         return Boolean.getBoolean("ibid.interactive");
     }
 
+    /** Whether stdout is a terminal, and not a file or a pipe. */
+    public static boolean printsToTerminal() {
+        return columns() != Integer.MAX_VALUE || UnixFileType.DEVICE.isTypeOf(StandardOutput.PATH);
+    }
+
     public static boolean isColourful() {
         return columns() != Integer.MAX_VALUE && System.getenv("NO_COLOR") == null;
     }
@@ -48,23 +53,28 @@ public final class Console {
         err.flush();
     }
 
+    /** Prints {@code warning: sentence}. */
+    public static void warning(PrintWriter err, String sentence) {
+        err.println("warning: " + Printable.lines(sentence));
+        err.flush();
+    }
+
     /**
-     * A message whose last line is a caret below a place in the line before, where it stands on a terminal. Messages count characters, and
-     * some of them are wider than others.
+     * A message as a terminal may show it. If its last line is a caret below a place in the line before, the caret moves with that place:
+     * messages count characters, and wide or escaped ones take several cells.
      */
     public static String aligned(String sentence) {
         int caret = sentence.lastIndexOf('\n') + 1;
         int source = sentence.lastIndexOf('\n', caret - 2) + 1;
         int blanks = sentence.length() - 1 - caret;
-        if (source == 0 || !sentence.substring(caret).equals(" ".repeat(blanks) + "^")) {
-            return sentence;
+        if (source == 0
+                || blanks < 0
+                || !sentence.substring(caret).equals(" ".repeat(blanks) + "^")
+                || sentence.codePointCount(source, caret - 1) < blanks) {
+            return Printable.lines(sentence);
         }
-        String line = sentence.substring(source, caret - 1);
-        if (line.codePointCount(0, line.length()) < blanks) {
-            return sentence;
-        }
-        int width = CellWidth.of(line.substring(0, line.offsetByCodePoints(0, blanks)));
-        return sentence.substring(0, caret) + " ".repeat(width) + "^";
+        String before = sentence.substring(source, sentence.offsetByCodePoints(source, blanks));
+        return Printable.lines(sentence.substring(0, caret)) + " ".repeat(CellWidth.of(Printable.lines(before))) + "^";
     }
 
     private static PrintWriter writer(OutputStream stream) {

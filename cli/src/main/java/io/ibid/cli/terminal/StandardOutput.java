@@ -9,8 +9,7 @@ import java.nio.file.Path;
 
 /** Fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} keeps an {@link IOException} to itself. */
 final class StandardOutput extends OutputStream {
-    private static final int TYPE = 0xF000;
-    private static final int PIPE = 0x1000;
+    static final Path PATH = Path.of("/dev/stdout");
 
     private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
 
@@ -25,16 +24,7 @@ final class StandardOutput extends OutputStream {
             out.write(bytes, offset, length);
         } catch (IOException unwritable) {
             // A pipe has no other way to fail than that its reader went away.
-            throw new OutputFailure(String.valueOf(unwritable.getMessage()), isPipe());
-        }
-    }
-
-    private static boolean isPipe() {
-        try {
-            return Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") instanceof Integer mode
-                    && (mode & TYPE) == PIPE;
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
+            throw new OutputFailure(String.valueOf(unwritable.getMessage()), UnixFileType.PIPE.isTypeOf(PATH));
         }
     }
 }
