@@ -1,13 +1,12 @@
 package io.ibid.cli;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.check.Finding;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
@@ -123,6 +122,8 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     private void print(String text, Value.Struct json) {
-        spec.commandLine().getOut().println(format == OutputFormat.TABLE ? Printable.lines(text) : Printable.json(json));
+        spec.commandLine()
+                .getOut()
+                .println(format == OutputFormat.TABLE ? Printable.lines(text) : Printable.json(json));
     }
 }

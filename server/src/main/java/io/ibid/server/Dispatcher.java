@@ -51,6 +51,10 @@ final class Dispatcher implements Handler {
                     boolean isHead = isHeadOrGet(request);
                     attachmentHandler.send(request, id, isHead, response);
                 }
+                case Route.AttachmentUpload upload -> {
+                    requireMethod(request, Method.POST);
+                    attachmentHandler.receive(request, response);
+                }
                 case Route.Execute(boolean strict) -> {
                     requireMethod(request, Method.POST);
                     try (Answer answer = executeHandler.execute(request, strict, format, client)) {

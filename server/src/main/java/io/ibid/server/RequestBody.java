@@ -46,7 +46,8 @@ final class RequestBody {
         }
     }
 
-    private static Refusal closing(Failure failure) {
+    /** A refusal after which the connection is closed, because the rest of the body is not read. */
+    static Refusal closing(Failure failure) {
         return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
     }
 

@@ -15,6 +15,9 @@ sealed interface Route {
     /** {@code /api/v4/attachments/ID}. */
     record Attachment(String id) implements Route {}
 
+    /** {@code /api/v4/attachments/upload}. */
+    record AttachmentUpload() implements Route {}
+
     /** {@code /health}. */
     record Health() implements Route {}
 
@@ -52,7 +55,7 @@ sealed interface Route {
             return new Unknown("the API has the versions v4 and v5, not " + version);
         }
         if (attachment) {
-            return new Attachment(served.getLast());
+            return served.getLast().equals("upload") ? new AttachmentUpload() : new Attachment(served.getLast());
         }
         boolean strict = version.equals("v4");
         return remote ? new RemoteExecute(strict) : new Execute(strict);

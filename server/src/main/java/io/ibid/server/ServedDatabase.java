@@ -4,6 +4,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.Inquiry;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,9 @@ interface ServedDatabase {
 
     /** The content of an attachment, if all of it is here. */
     Optional<HeldContent> attachment(AttachmentId id);
+
+    /** Stores the rest of the stream as the content of an attachment. */
+    HeldContent addAttachment(InputStream content);
 
     /** Waits until the commit is published here; false when that did not happen in time. */
     boolean awaitCommit(long commitId, long timeoutMs) throws InterruptedException;

@@ -13,6 +13,7 @@ import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.thread.StatementThread;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,11 @@ final class ServedOpenDatabase implements ServedDatabase {
     @Override
     public Optional<HeldContent> attachment(AttachmentId id) {
         return database.attachments().find(id);
+    }
+
+    @Override
+    public HeldContent addAttachment(InputStream content) {
+        return database.attachments().add(content);
     }
 
     @Override

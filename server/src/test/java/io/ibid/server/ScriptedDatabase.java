@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.Inquiry;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -80,6 +81,11 @@ final class ScriptedDatabase implements ServedDatabase {
     @Override
     public Optional<HeldContent> attachment(AttachmentId id) {
         return Optional.empty();
+    }
+
+    @Override
+    public HeldContent addAttachment(InputStream content) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

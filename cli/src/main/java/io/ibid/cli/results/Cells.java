@@ -1,8 +1,7 @@
 package io.ibid.cli.results;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.terminal.CellWidth;
-import io.ibid.core.value.Json;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.ibid.cli.results;
 
 import io.ibid.cli.terminal.Printable;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 

@@ -1,13 +1,12 @@
 package io.ibid.cli.results;
 
-import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
+import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 import java.util.List;
@@ -86,10 +85,7 @@ public final class ResultPrinter {
             return "done" + commit;
         }
         List<Value> ids = answer.mutatedIds();
-        String listed = ids.stream()
-                .limit(IDS_SHOWN)
-                .map(Printable::json)
-                .collect(Collectors.joining(", "));
+        String listed = ids.stream().limit(IDS_SHOWN).map(Printable::json).collect(Collectors.joining(", "));
         return Count.of(ids.size(), "document") + " " + verb + (ids.isEmpty() ? "" : ": " + listed)
                 + (ids.size() > IDS_SHOWN ? ", …" : "") + commit;
     }

@@ -1,11 +1,10 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.results.ColumnOrder;
 import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.Count;
-import io.ibid.core.value.Json;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;

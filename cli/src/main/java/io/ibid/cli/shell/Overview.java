@@ -1,12 +1,11 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.Count;
-import io.ibid.core.value.Json;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.results.OutputFormat;
+import io.ibid.cli.terminal.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

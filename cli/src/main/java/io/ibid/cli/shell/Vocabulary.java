@@ -1,11 +1,11 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
@@ -116,7 +116,9 @@ final class Vocabulary {
             List<String> words;
             try {
                 // The line editor prints a completion as it is.
- words = query.run().stream().filter(word -> Printable.line(word).equals(word)).toList();
+                words = query.run().stream()
+                        .filter(word -> Printable.line(word).equals(word))
+                        .toList();
             } catch (IbidException | CommandFailure unavailable) {
                 words = List.of(); // whoever runs a statement is told; a key that was pressed is no place for it
             }

@@ -4,7 +4,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Fails with an {@link OutputFailure}, because a {@link java.io.PrintWriter} keeps an {@link IOException} to itself. */

@@ -184,7 +184,9 @@ public final class SubscriptionQuery implements RowFilter {
         private void requireDeterministic(Expression where) {
             Trees.any(where, node -> {
                 if (node instanceof Expression.Call call
-                        && (Compiler.isVolatile(call) || call.name().equalsIgnoreCase("siblings"))) {
+                        && (Compiler.isVolatile(call)
+                                || call.name().equalsIgnoreCase("siblings")
+                                || call.name().equalsIgnoreCase("field_types"))) {
                     throw unsupported(call.name() + "()", call.at());
                 }
                 return false;

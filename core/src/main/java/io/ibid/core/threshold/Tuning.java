@@ -45,6 +45,7 @@ public final class Tuning {
         all.addAll(List.of(ServerThreshold.values()));
         all.addAll(List.of(StoreThreshold.values()));
         all.addAll(List.of(SyncThreshold.values()));
+        all.addAll(List.of(TransferThreshold.values()));
         all.addAll(List.of(TransportThreshold.values()));
         return all;
     }

@@ -43,6 +43,14 @@ public interface Row {
      */
     Value siblings(Path path);
 
+    /**
+     * What the JSON of the document does not tell: an array of {@code {path, type}} for each counter, attachment, binary value and object that
+     * is a register. MISSING when there is none.
+     */
+    default Value fieldTypes() {
+        return Value.MISSING;
+    }
+
     /** Roughly what keeping this row costs in heap bytes; a sort accounts for its rows with it. */
     int memoryBytes();
 }

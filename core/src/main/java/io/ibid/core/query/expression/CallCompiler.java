@@ -30,6 +30,9 @@ final class CallCompiler {
         if (call.name().equalsIgnoreCase("siblings")) {
             return siblings((Expression.Field) call.arguments().getFirst());
         }
+        if (call.name().equalsIgnoreCase("field_types")) {
+            return fieldTypes((Expression.WholeDocument) call.arguments().getFirst());
+        }
         if (call.name().equalsIgnoreCase("regexp_like")) {
             return regexpLike(call);
         }
@@ -72,6 +75,15 @@ final class CallCompiler {
         return scope -> {
             Row row = scope.rows[term];
             return row == null ? Value.MISSING : row.siblings(path);
+        };
+    }
+
+    private Evaluator fieldTypes(Expression.WholeDocument document) {
+        compiler.markUnknown();
+        int term = document.term();
+        return scope -> {
+            Row row = scope.rows[term];
+            return row == null ? Value.MISSING : row.fieldTypes();
         };
     }
 

@@ -248,6 +248,13 @@ public final class Binder {
             }
             return new Expression.Call(call.at(), "siblings", List.of(argument));
         }
+        if (call.name().equalsIgnoreCase("field_types")) {
+            requireCount(call, "field_types", 1, 1);
+            if (!(bind(arguments.getFirst()) instanceof Expression.WholeDocument document)) {
+                throw error(QUERY_INVALID, "field_types takes the name or alias of a collection", call.at());
+            }
+            return new Expression.Call(call.at(), "field_types", List.of(document));
+        }
         Function function = Functions.find(call.name());
         if (function == null) {
             String nearest = Functions.nearest(call.name());

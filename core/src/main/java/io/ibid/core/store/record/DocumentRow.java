@@ -164,6 +164,11 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public Value fieldTypes() {
+        return record.guarded(() -> FieldTypeList.of(this));
+    }
+
+    @Override
     public Value siblings(Path path) {
         Document document = record.document();
         for (int depth = path.depth(); depth > 0; depth--) {
