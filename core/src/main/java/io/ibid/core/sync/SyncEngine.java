@@ -25,6 +25,7 @@ import io.ibid.core.sync.peer.RoutingFields;
 import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
 import io.ibid.core.sync.session.SideChannel;
@@ -76,6 +77,7 @@ public final class SyncEngine {
     private final Dialers diallings;
     private final Host host = new Host();
     private final List<SideChannel> sideChannels = new ArrayList<>();
+    private Interceptor interceptor = Interceptor.NONE;
     private boolean running;
 
     /**
@@ -126,6 +128,11 @@ public final class SyncEngine {
     /** Lets something else travel on the links, from the next session on. */
     public void add(SideChannel channel) {
         sideChannels.add(channel);
+    }
+
+    /** For the simulator, before {@link #start}: passes the messages and writes of all sessions through the interceptor. */
+    public void intercept(Interceptor faults) {
+        interceptor = faults;
     }
 
     /** Begins to dial and to accept. */
@@ -317,7 +324,12 @@ public final class SyncEngine {
 
         @Override
         public Writer writer() {
-            return writer;
+            return interceptor.wrap(writer);
+        }
+
+        @Override
+        public Interceptor interceptor() {
+            return interceptor;
         }
 
         @Override

@@ -104,7 +104,10 @@ public final class Session implements Link.Handler, SessionContext {
             }
             in.open(frame);
             for (Message message = in.next(); message != null && !ended; message = in.next()) {
-                on(message);
+                Message passed = host.interceptor().inbound(this, message);
+                if (passed != null) {
+                    on(passed);
+                }
             }
         });
     }
@@ -242,10 +245,11 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void send(Message message) {
-        if (ended) {
+        Message passed = ended ? null : host.interceptor().outbound(this, message);
+        if (passed == null) {
             return;
         }
-        out.add(message);
+        out.add(passed);
         if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())) {
             flush();
         }

@@ -14,6 +14,8 @@ public interface SessionHost extends SyncHost {
     /** What else is talked about on the links of sessions. */
     List<SideChannel> sideChannels();
 
+    Interceptor interceptor();
+
     /** The partner broke the protocol. */
     void violated(Session session, String what);
 
