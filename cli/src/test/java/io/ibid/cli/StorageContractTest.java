@@ -2,7 +2,7 @@ package io.ibid.cli;
 
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
-import io.ibid.simulation.StorageContract;
+import io.ibid.simulation.contract.StorageContract;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;

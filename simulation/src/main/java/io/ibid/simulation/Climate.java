@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.scenario.WorldPlan;
 import java.util.SplittableRandom;
 
 /**
@@ -41,7 +42,7 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
     }
 
     WorldPlan plan(long seed) {
-        WorldPlan plan = isStormy ? Storm.plan(seed, peers, ablation) : WorldPlan.of(seed, peers, ablation);
+        WorldPlan plan = isStormy ? WorldPlan.ofStorm(seed, peers, ablation) : WorldPlan.of(seed, peers, ablation);
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))

@@ -1,5 +1,7 @@
 package io.ibid.simulation;
 
+import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.scenario.WorldPlan;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package io.ibid.simulation;
 
+import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;

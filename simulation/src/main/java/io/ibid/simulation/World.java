@@ -8,7 +8,31 @@ import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.simulation.SimulatedNetwork.Connection;
+import io.ibid.simulation.fault.Faults;
+import io.ibid.simulation.fault.Restores;
+import io.ibid.simulation.fault.Storm;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.SimulatedNetwork;
+import io.ibid.simulation.network.SimulatedNetwork.Connection;
+import io.ibid.simulation.network.VirtualTime;
+import io.ibid.simulation.oracle.Claims;
+import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.IndexOracle;
+import io.ibid.simulation.oracle.LeakOracle;
+import io.ibid.simulation.oracle.MessageLog;
+import io.ibid.simulation.oracle.ObserverOracle;
+import io.ibid.simulation.oracle.Oracle;
+import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.scenario.Scenario;
+import io.ibid.simulation.scenario.Stage;
+import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.workload.IndexChanges;
+import io.ibid.simulation.workload.SubscriptionChanges;
+import io.ibid.simulation.workload.Traffic;
+import io.ibid.simulation.workload.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>First all is busy and breaks; then everything is mended and nothing is written any more, and within a while all must be equal, all
  * acknowledged, and quiet.
  */
-public final class World {
+public final class World implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
 
@@ -36,15 +60,15 @@ public final class World {
     private final SplittableRandom random;
     private final SimulatedNetwork network;
     private final Workload workload;
-    private final IndexLife indexes;
+    private final IndexChanges indexes;
     private final Claims claims;
-    private final Secrets secrets;
-    private final Seen seen = new Seen();
-    private final Judgement judgement;
+    private final LeakOracle secrets;
+    private final MessageLog seen = new MessageLog();
+    private final ClusterOracle judgement;
     private final Faults faults;
-    private final Turnover turnover;
+    private final SubscriptionChanges turnover;
     private final List<SimulatedPeer> peers = new ArrayList<>();
-    private final List<Watching> watching = new ArrayList<>();
+    private final List<ObserverOracle> watching = new ArrayList<>();
     private boolean busy = true;
     private long commits;
     private long steps;
@@ -98,9 +122,9 @@ public final class World {
         this.network = new SimulatedNetwork(time, random.split(), machine.latencyUsMax(), machine.bytesPerSecond());
         this.claims = new Claims(plan.population());
         this.oracle = new Oracle(claims, plan.isCrowd() ? CROWD_WATCHED_ONE_IN : 1);
-        this.secrets = new Secrets(claims, plan.peers());
-        this.workload = new Workload(plan, oracle, secrets, random.split());
-        this.indexes = new IndexLife(plan);
+        this.secrets = new LeakOracle(claims, plan.peers());
+        this.workload = new Workload(plan.population(), plan.traffic(), oracle, secrets, random.split());
+        this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
         for (int i = 0; i < plan.peers(); i++) {
             boolean isServer = plan.population().servers().get(i);
             peers.add(new SimulatedPeer(
@@ -110,11 +134,11 @@ public final class World {
         if (machine.showsDownloads()) {
             claims.believe(this::isComplete);
         }
-        this.judgement = new Judgement(plan, oracle, peers);
-        this.faults = new Faults(this, random.split());
-        this.turnover = new Turnover(this, claims, random.split());
+        this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
+        this.faults = new Faults(this, plan.traffic(), random.split());
+        this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), claims, random.split());
         if (plan.isStormy()) {
-            listen(new Storm(this, faults, turnover, random.split())::heard);
+            listen(new Storm(this, machine, faults, turnover, random.split())::heard);
         } else if (!plan.isCrowd()) {
             listen((connection, message) -> {});
         }
@@ -169,11 +193,11 @@ public final class World {
         Violation violation = null;
         try {
             trace.add("world", "begin", plan.population());
-            Schedule schedule = plan.schedule();
+            Scenario schedule = plan.schedule();
             if (schedule == null) {
                 beBusy(plan.traffic());
             } else {
-                schedule.play(new Stage(this, oracle, random.split()));
+                schedule.play(new Stage(this, plan.ablation(), oracle, random.split()));
             }
             calm();
             time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
@@ -181,8 +205,8 @@ public final class World {
             if (schedule == null) {
                 seen.requireNobodyAccused();
             }
-            judgement.settled(indexes);
-            watching.forEach(Watching::settled);
+            judgement.settled(plan.traffic().collections());
+            watching.forEach(ObserverOracle::settled);
         } catch (Violation found) {
             violation = found;
         } catch (RuntimeException | AssertionError broken) { // the database itself has noticed that something cannot be
@@ -218,44 +242,45 @@ public final class World {
         time.runUntil(traffic.busyMs() * 1_000);
     }
 
-    // ---- for those who make things happen
-
-    WorldPlan plan() {
-        return plan;
-    }
-
-    VirtualTime time() {
+    @Override
+    public VirtualTime time() {
         return time;
     }
 
-    SimulatedNetwork network() {
+    @Override
+    public SimulatedNetwork network() {
         return network;
     }
 
-    List<SimulatedPeer> peers() {
+    @Override
+    public List<SimulatedPeer> peers() {
         return peers;
     }
 
-    SimulatedPeer peer(String address) {
+    @Override
+    public SimulatedPeer peer(String address) {
         return peers.get(numberOf(address));
     }
 
-    /** The kinds of messages that were sent so far. */
-    SortedSet<String> seen() {
+    @Override
+    public SortedSet<String> seen() {
         return seen.labels();
     }
 
-    void trace(String who, String what, Object with) {
+    @Override
+    public void trace(String who, String what, Object with) {
         trace.add(who, what, with);
     }
 
-    void timeJumped() {
+    @Override
+    public void timeJumped() {
         claims.timeJumped();
     }
 
     // ---- peers
 
-    void start(SimulatedPeer peer) {
+    @Override
+    public void start(SimulatedPeer peer) {
         int number = peer.number();
         List<String> neighbours = new ArrayList<>();
         plan.population()
@@ -271,7 +296,8 @@ public final class World {
         indexes.begin(process.database().indexing());
         if (random.nextInt(100) < plan.traffic().watchPercent()) {
             List<String> collections = plan.traffic().collections();
-            watching.add(new Watching(peer, collections.get(random.nextInt(collections.size())), time, random.split()));
+            watching.add(new ObserverOracle(
+                    peer, collections.get(random.nextInt(collections.size())), time, random.split()));
         }
         try (Published state = process.database().published()) {
             trace.add(peer.address(), "start", "at commit " + state.commitId() + " " + claims.wished(number));
@@ -286,11 +312,11 @@ public final class World {
                 judgement.tokensHold(peer, state);
             }
         }
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 
-    /** The peer's folder was put back to a backup: resume tokens for its former store no longer speak of its commits. */
-    void restored(SimulatedPeer peer) {
+    @Override
+    public void restored(SimulatedPeer peer) {
         judgement.forgetStoresOf(peer.number());
     }
 
@@ -328,8 +354,8 @@ public final class World {
         return Integer.parseInt(address, SimulatedPeer.ADDRESS.length(), address.length(), 10);
     }
 
-    /** A peer's scopes are others from now on. */
-    void restrict(SimulatedPeer peer, SyncScopes scopes) {
+    @Override
+    public void restrict(SimulatedPeer peer, SyncScopes scopes) {
         claims.restricted(peer.number(), scopes);
         secrets.restricted(peer.number());
         SimulatedPeer.Process process = peer.process();
@@ -349,8 +375,8 @@ public final class World {
         });
     }
 
-    /** Once, if the world is still busy then. */
-    void step(long waitUs, Runnable event) {
+    @Override
+    public void step(long waitUs, Runnable event) {
         time.after(waitUs, () -> {
             if (busy && steps < plan.stepsMax()) {
                 steps++;
@@ -363,7 +389,8 @@ public final class World {
         return peers.get(random.nextInt(peers.size()));
     }
 
-    void write(SimulatedPeer peer) {
+    @Override
+    public void write(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         if (process != null && workload.mayWrite(peer.number())) {
             WriteSettings settings = process.database().settings().writing();

@@ -2,6 +2,11 @@ package io.ibid.simulation;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
+import io.ibid.simulation.oracle.MessageLog;
+import io.ibid.simulation.scenario.Bias;
+import io.ibid.simulation.scenario.ResetScenarios;
+import io.ibid.simulation.scenario.Scenarios;
+import io.ibid.simulation.scenario.WorldPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,11 +54,11 @@ public final class Worlds {
     public static World.Report crowd(long seed, int peers, int documents, Consumer<String> progress) {
         SplittableRandom random = new SplittableRandom(seed);
         SplittableRandom course = random.split();
-        return World.run(Schedules.plan(
+        return World.run(Scenarios.plan(
                 seed,
                 Ablation.NONE,
-                Schedules.crowd(random, peers),
-                stage -> Schedules.floods(stage, course, peers, documents, progress)));
+                Scenarios.crowd(random, peers),
+                stage -> Scenarios.floods(stage, course, peers, documents, progress)));
     }
 
     /**
@@ -62,9 +67,9 @@ public final class Worlds {
      * @param each gets the reports, up to the first with a violation
      */
     public static void scenes(long seed, Consumer<World.Report> each) {
-        List<WorldPlan> plans = new ArrayList<>(ResetSchedules.plans(seed));
+        List<WorldPlan> plans = new ArrayList<>(ResetScenarios.plans(seed));
         Arrays.stream(Ablation.Switch.values())
-                .filter(rule -> Schedules.of(rule) != null)
+                .filter(rule -> Scenarios.of(rule) != null)
                 .forEach(rule -> plans.add(Bias.plan(seed, 0, Ablation.of(rule), Ablation.NONE)));
         inOrder(0, plans.size() - 1, scene -> World.run(plans.get((int) scene)), report -> {
             each.accept(report);
@@ -74,7 +79,9 @@ public final class Worlds {
 
     /** What peers can say to each other and none of those said in these worlds. */
     public static List<String> unseen(SortedSet<String> messages) {
-        return Seen.ALL.stream().filter(message -> !messages.contains(message)).toList();
+        return MessageLog.ALL.stream()
+                .filter(message -> !messages.contains(message))
+                .toList();
     }
 
     /** Computes something for each number on all cores, and hands it over in order until told to stop. */

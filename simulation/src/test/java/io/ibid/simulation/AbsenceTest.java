@@ -8,6 +8,9 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Oracle;
+import io.ibid.simulation.scenario.Scenarios;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,7 +33,7 @@ class AbsenceTest extends SessionScene {
         for (long seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             World.Report report = World.run(
-                    Schedules.plan(seed, Ablation.NONE, Schedules.family(), stage -> Schedules.seasons(stage, random)));
+                    Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), stage -> Scenarios.seasons(stage, random)));
             assertThat(report.violation())
                     .as(report + "\n" + String.join("\n", report.trace()))
                     .isNull();

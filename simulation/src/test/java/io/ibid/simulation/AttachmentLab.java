@@ -11,6 +11,7 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -31,10 +32,10 @@ final class AttachmentLab {
     /** Bytes of pieces of chunks by "from>to". */
     final SortedMap<String, Long> flowed = new TreeMap<>();
 
-    private final List<Liar> liars = new ArrayList<>();
+    private final List<HostilePeer> liars = new ArrayList<>();
 
     /** Spoils what it sends. */
-    private record Liar(String from) {}
+    private record HostilePeer(String from) {}
 
     AttachmentLab() {
         this(new Lab());
@@ -45,7 +46,7 @@ final class AttachmentLab {
         lab.network.tap((from, to, frame) -> {
             if (frame[0] == CHANNEL && frame[2] == DATA) {
                 flowed.merge(from + ">" + to, (long) frame.length, Long::sum);
-                if (liars.contains(new Liar(from))) {
+                if (liars.contains(new HostilePeer(from))) {
                     frame[frame.length - 1] ^= 1;
                 }
             }
@@ -53,7 +54,7 @@ final class AttachmentLab {
     }
 
     void lies(SimulatedPeer peer) {
-        liars.add(new Liar(peer.address()));
+        liars.add(new HostilePeer(peer.address()));
     }
 
     long flowedBytes() {

@@ -14,6 +14,7 @@ import io.ibid.core.attachment.Upload;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

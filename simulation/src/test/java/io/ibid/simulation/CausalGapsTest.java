@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.Population.Spread;
+import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Population.Spread;
+import io.ibid.simulation.population.Topology;
+import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -37,7 +44,7 @@ class CausalGapsTest extends SessionScene {
     void a_question_that_a_relay_did_not_pass_on_is_counted_when_it_comes() {
         meet(ANSWERS);
         assertThat(Lab.knows(ben, "questions", "q")).isFalse();
-        assertThat(Judgement.gaps(Lab.process(ben))).isZero();
+        assertThat(ClusterOracle.gaps(Lab.process(ben))).isZero();
         Lab.process(ben).database().sync().connect(anna.address());
         lab.run(5_000);
         assertThat(Lab.knows(ben, "questions", "q")).isTrue();
@@ -53,7 +60,7 @@ class CausalGapsTest extends SessionScene {
         lab.write(anna, t -> Lab.insert(t, "questions", "q2", "x", 1));
         lab.run(1_000);
         for (SimulatedPeer peer : List.of(anna, relay, ben)) {
-            assertThat(Judgement.gaps(Lab.process(peer))).isZero();
+            assertThat(ClusterOracle.gaps(Lab.process(peer))).isZero();
         }
     }
 
@@ -65,7 +72,7 @@ class CausalGapsTest extends SessionScene {
         for (long seed = 0; seed < worlds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int peers = random.nextInt(3, 8);
-            Shape shape = Shape.values()[random.nextInt(Shape.values().length)];
+            Topology shape = Topology.values()[random.nextInt(Topology.values().length)];
             Traffic drawn = Traffic.draw(random, peers);
             Traffic traffic = new Traffic(
                     drawn.collections(),

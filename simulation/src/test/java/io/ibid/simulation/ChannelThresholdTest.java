@@ -22,6 +22,7 @@ import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

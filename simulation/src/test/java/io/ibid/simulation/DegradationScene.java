@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 
 /** What the scenes about documents that do not sync have in common. */
@@ -22,7 +24,7 @@ class DegradationScene extends SessionScene {
 
     /** The device's {@code synced_up_to_local_commit_id} for the server. */
     long synced() {
-        return Judgement.acknowledged(Lab.process(device), server);
+        return ClusterOracle.acknowledged(Lab.process(device), server);
     }
 
     /** Kills the device, and starts it with or without a link to the server. */

@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -20,6 +20,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,6 +3,8 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.change.Change;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,6 @@ class GiantTest extends SessionScene {
     }
 
     private long confirmed() {
-        return Judgement.acknowledged(Lab.process(server), device);
+        return ClusterOracle.acknowledged(Lab.process(server), device);
     }
 }

@@ -7,6 +7,8 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;

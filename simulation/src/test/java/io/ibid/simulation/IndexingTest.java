@@ -15,6 +15,9 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.IndexOracle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -140,7 +143,7 @@ class IndexingTest {
         assertThat(before).isBetween(0.9, 2.0);
         assertThat(rows().getFirst().get("state")).isEqualTo(Value.MISSING);
         assertThat(found("color3")).isEqualTo(57);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 
     @Test
@@ -160,7 +163,7 @@ class IndexingTest {
         }
         assertThat(during).as("writes while the index was built").isGreaterThan(5);
         assertThat(found("blue")).isEqualTo(2 * during + 1);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 
     @Test
@@ -170,12 +173,12 @@ class IndexingTest {
         peer.die(true);
         start();
         assertThat(progress()).isGreaterThanOrEqualTo(0.5);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
         create(true);
         lab.run(2_000);
         assertThat(outcomes).containsExactly("ready");
         assertThat(found("color3")).isEqualTo(57);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 
     @Test
@@ -203,7 +206,7 @@ class IndexingTest {
         assertThat(rows()).isEmpty();
         assertThat(peer.disk().snapshot().get(new byte[] {'M', 'x', 0, 0, 0, 1}))
                 .isNull();
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 
     @Test
@@ -219,7 +222,7 @@ class IndexingTest {
         peer.die(true);
         start();
         lab.run(3_000);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
         assertThat(progress()).isEqualTo(2);
         assertThat(found("color3")).isEqualTo(57);
         assertThat(peer.disk().snapshot().get(new byte[] {'M', 'x', 0, 0, 0, 1}))
@@ -274,6 +277,6 @@ class IndexingTest {
         lab.run(3_000);
         assertThat(outcomes).hasSize(2).endsWith("The database is closed");
         assertThat(progress()).isBetween(0.0, 1.0);
-        IndexLife.check(peer);
+        IndexOracle.check(peer);
     }
 }

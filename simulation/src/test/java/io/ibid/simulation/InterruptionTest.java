@@ -7,6 +7,8 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Reconciling;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -183,9 +185,9 @@ class InterruptionTest extends SessionScene {
 
         assertThat(Lab.knows(device, "cars", "c")).isTrue();
         assertThat(Lab.knows(device, "bikes", "new")).isFalse();
-        assertThat(Judgement.acknowledged(Lab.process(server), device)).isLessThan(commit);
+        assertThat(ClusterOracle.acknowledged(Lab.process(server), device)).isLessThan(commit);
         lab.run(10_000);
-        assertThat(Judgement.acknowledged(Lab.process(server), device)).isEqualTo(Lab.head(server));
+        assertThat(ClusterOracle.acknowledged(Lab.process(server), device)).isEqualTo(Lab.head(server));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

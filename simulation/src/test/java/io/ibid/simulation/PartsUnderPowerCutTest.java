@@ -25,6 +25,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

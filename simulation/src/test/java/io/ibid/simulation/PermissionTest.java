@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.scenario.Bias;
+import io.ibid.simulation.scenario.Forbidden;
+import io.ibid.simulation.scenario.Stage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

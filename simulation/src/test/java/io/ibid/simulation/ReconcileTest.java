@@ -8,6 +8,8 @@ import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Reconciling;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

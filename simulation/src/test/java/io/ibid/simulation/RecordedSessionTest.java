@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Oracle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.scenario.Forbidden;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

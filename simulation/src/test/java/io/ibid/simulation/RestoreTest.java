@@ -6,6 +6,9 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +76,7 @@ class RestoreTest {
         PowerCutStorage backup = one.disk().copy(7);
         lab.write(other, t -> Lab.insert(t, "cars", "large", "photo", "x".repeat(100_000)));
         lab.run(10_000);
-        assertThat(Judgement.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
 
         one.die(true);
         one.restore(backup, true);
@@ -83,9 +86,9 @@ class RestoreTest {
         lab.run(1_000);
 
         assertThat(Lab.knows(one, "cars", "large")).isFalse();
-        assertThat(Judgement.acknowledged(Lab.process(other), one)).isZero();
+        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isZero();
         lab.run(20_000);
-        assertThat(Judgement.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
+        assertThat(ClusterOracle.acknowledged(Lab.process(other), one)).isEqualTo(Lab.head(other));
     }
 
     @Test

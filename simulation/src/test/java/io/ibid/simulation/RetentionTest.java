@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
+import io.ibid.simulation.scenario.Bias;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;

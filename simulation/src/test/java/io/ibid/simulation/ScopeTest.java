@@ -6,6 +6,7 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

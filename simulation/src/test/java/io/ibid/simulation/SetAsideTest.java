@@ -11,6 +11,8 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.scenario.Forbidden;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

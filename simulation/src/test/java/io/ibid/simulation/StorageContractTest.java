@@ -5,6 +5,8 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.cache.CachedStorage;
+import io.ibid.simulation.contract.StorageContract;
+import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;

@@ -28,6 +28,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

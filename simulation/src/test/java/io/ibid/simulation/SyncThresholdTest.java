@@ -12,6 +12,8 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

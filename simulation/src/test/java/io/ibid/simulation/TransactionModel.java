@@ -27,6 +27,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.PartsUnderPowerCutTest.FailingPower;
 import io.ibid.simulation.PartsUnderPowerCutTest.PowerCut;
+import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

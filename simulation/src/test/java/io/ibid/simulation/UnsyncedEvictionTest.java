@@ -9,6 +9,8 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -71,7 +73,7 @@ class UnsyncedEvictionTest extends SessionScene {
         assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
         assertThat(lab.commits).noneMatch(commit -> commit.startsWith(device.address() + " unit"));
         assertThat(retained(device)).isZero();
-        assertThat(Judgement.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
     }
 
     @ParameterizedTest
@@ -105,7 +107,7 @@ class UnsyncedEvictionTest extends SessionScene {
         goOnline();
         lab.write(device, t -> Lab.insert(t, "orders", "b", "status", "COMPLETE"));
         lab.run(5_000);
-        assertThat(Judgement.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
         lab.write(device, t -> Lab.evict(t, "orders", "b"));
         lab.run(5_000);
         assertThat(retained(device)).isOne();
@@ -222,7 +224,7 @@ class UnsyncedEvictionTest extends SessionScene {
 
         assertThat(Lab.field(remote, "orders", "allowed", "status")).isEqualTo("COMPLETE");
         assertThat(retained(device)).isZero();
-        assertThat(Judgement.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
     }
 
     @Test

@@ -1,0 +1,101 @@
+package io.ibid.simulation.fault;
+
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.workload.Traffic;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Everything that goes wrong in a world while it is busy, one thing at a time and at random. One thread. */
+public final class Faults {
+    private static final long CUT_US_MAX = 20_000_000;
+    private static final long DOWN_US_MAX = 3_000_000;
+
+    private final Cluster cluster;
+    private final Traffic traffic;
+    private final SplittableRandom random;
+    private final List<SimulatedPeer> peers;
+
+    public Faults(Cluster cluster, Traffic traffic, SplittableRandom random) {
+        this.cluster = cluster;
+        this.traffic = traffic;
+        this.random = random;
+        this.peers = cluster.peers();
+    }
+
+    /** One more. */
+    public void happen() {
+        SimulatedPeer peer = any();
+        switch (random.nextInt(12)) {
+            case 0, 1, 2 -> {
+                cluster.network().resetOne();
+                cluster.trace("network", "reset", "");
+            }
+            case 3 -> cut(peer, any(), true);
+            case 4 -> cut(peer, any(), false);
+            case 5 -> {
+                cluster.network().forgetOne();
+                cluster.trace("network", "half-open", "");
+            }
+            case 6 -> {
+                long jumpMs = random.nextLong(7_200_000) - 3_600_000;
+                peer.jumpClock(jumpMs);
+                cluster.timeJumped();
+                cluster.trace(peer.address(), "jump", jumpMs + " ms");
+            }
+            case 7 -> {
+                PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
+                PowerCutStorage.Fault fault = faults[random.nextInt(faults.length)];
+                if (peer.process() != null) {
+                    peer.disk().inject(fault);
+                    cluster.trace(peer.address(), "disk", fault);
+                    dieSoon(peer);
+                }
+            }
+            default -> die(peer);
+        }
+    }
+
+    private SimulatedPeer any() {
+        return peers.get(random.nextInt(peers.size()));
+    }
+
+    private void cut(SimulatedPeer a, SimulatedPeer b, boolean bothWays) {
+        if (a == b) {
+            return;
+        }
+        cluster.trace(a.address(), bothWays ? "cut" : "cut to", b.address());
+        cluster.network().cut(a.address(), b.address());
+        if (bothWays) {
+            cluster.network().cut(b.address(), a.address());
+        }
+        cluster.time().after(random.nextLong(100_000, CUT_US_MAX), () -> {
+            cluster.trace(a.address(), "heal", b.address());
+            cluster.network().heal(a.address(), b.address());
+        });
+    }
+
+    /** A process that meets a failing disk is of no more use, and somebody starts it again. */
+    private void dieSoon(SimulatedPeer peer) {
+        SimulatedPeer.Process process = peer.process();
+        cluster.time().after(random.nextLong(2_000_000), () -> {
+            if (peer.process() == process) {
+                die(peer);
+            }
+        });
+    }
+
+    void die(SimulatedPeer peer) {
+        if (peer.process() != null) {
+            boolean isPowerCut = random.nextInt(100) < traffic.powerCutPercent();
+            cluster.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
+            peer.die(isPowerCut);
+            cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
+                if (peer.process() == null) {
+                    cluster.start(peer);
+                }
+            });
+        }
+    }
+}

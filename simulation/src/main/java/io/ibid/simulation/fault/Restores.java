@@ -1,0 +1,43 @@
+package io.ibid.simulation.fault;
+
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** Takes backups of running peers, and later puts a peer's folder back to its backup. One thread. */
+public final class Restores {
+    private static final long DOWN_US_MAX = 1_000_000;
+
+    private final Cluster cluster;
+    private final SplittableRandom random;
+    private final TreeMap<Integer, PowerCutStorage> backupByPeer = new TreeMap<>();
+
+    public Restores(Cluster cluster, SplittableRandom random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** Restores the peer if it has a backup, and takes one otherwise. A backup may be restored several times. */
+    public void backUpOrRestore(SimulatedPeer peer) {
+        if (peer.process() == null) {
+            return;
+        }
+        PowerCutStorage backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
+        if (backup == null) {
+            cluster.trace(peer.address(), "backup", "");
+            backupByPeer.put(peer.number(), peer.disk().copy(random.nextLong()));
+            return;
+        }
+        cluster.trace(peer.address(), "restore", "");
+        peer.die(false);
+        peer.restore(backup.copy(random.nextLong()), true);
+        cluster.restored(peer);
+        cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
+            if (peer.process() == null) {
+                cluster.start(peer);
+            }
+        });
+    }
+}

@@ -1,0 +1,92 @@
+package io.ibid.simulation.fault;
+
+import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.SimulatedNetwork.Connection;
+import io.ibid.simulation.workload.SubscriptionChanges;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Faults that wait for the worst moment.
+ *
+ * <p>A session is idle nearly all the time, so a fault at a random moment hardly ever meets a greeting, a comparison or the end of a
+ * download, and two faults in a row meet two of them once in thousands of worlds. A storm listens, and strikes the two ends of a link while
+ * a message is under way or being dealt with. Each seed picks some kinds of messages and some kinds of blows and leaves out the others, since
+ * one blow often mends what another has done (Groce et al., "Swarm Testing", 2012). One thread.
+ */
+public final class Storm {
+    private final Cluster cluster;
+    private final Machine machine;
+    private final Faults faults;
+    private final SubscriptionChanges turnover;
+    private final SplittableRandom random;
+    private final List<Blow> blows;
+    private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
+
+    /** Blows lead to messages, and those to blows: there has to be an end. */
+    private int blowsLeft;
+
+    private enum Blow {
+        RESET,
+        HALF_OPEN,
+        DEATH,
+        WRITE,
+        WISH,
+        SCOPE
+    }
+
+    public Storm(
+            Cluster cluster, Machine machine, Faults faults, SubscriptionChanges turnover, SplittableRandom random) {
+        this.cluster = cluster;
+        this.machine = machine;
+        this.faults = faults;
+        this.turnover = turnover;
+        this.random = random;
+        this.blows = Arrays.stream(Blow.values())
+                .filter(blow -> blow == Blow.RESET || random.nextInt(blow == Blow.SCOPE ? 4 : 2) == 0)
+                .toList();
+        this.blowsLeft = random.nextInt(20, 200);
+    }
+
+    /** Never strikes at once: the sender is in the middle of its turn. */
+    public void heard(Connection connection, Message message) {
+        if (blowsLeft > 0 && random.nextDouble() < risk(message)) {
+            blowsLeft--;
+            long withinUs = machine.latencyUsMax() + machine.workUsMax() + machine.syncUsMax();
+            cluster.step(random.nextLong(withinUs) >> random.nextInt(6), () -> strike(connection, message));
+        }
+    }
+
+    private double risk(Message message) {
+        boolean isCommon = switch (message) {
+            case Message.Chunk chunk -> chunk.lane() == 0;
+            case Message.Cut cut -> cut.backfillLane() == 0;
+            default -> message instanceof Message.Ack || message instanceof Message.Credit;
+        };
+        return riskByMessage.computeIfAbsent(
+                message.label() + (isCommon ? " as ever" : ""),
+                kind -> random.nextBoolean() ? 0 : random.nextDouble(isCommon ? 0.03 : 0.3));
+    }
+
+    private void strike(Connection connection, Message message) {
+        SimulatedPeer peer = cluster.peer(random.nextBoolean() ? connection.from() : connection.to());
+        Blow blow = blows.get(random.nextInt(blows.size()));
+        cluster.trace(
+                "storm",
+                "strike",
+                blow + " after " + message.label() + " of " + connection.from() + " to " + connection.to());
+        switch (blow) {
+            case RESET -> connection.reset();
+            case HALF_OPEN -> connection.forget();
+            case DEATH -> faults.die(peer);
+            case WRITE -> cluster.write(peer);
+            case WISH -> turnover.changeWish(peer);
+            case SCOPE -> turnover.changeScope(peer);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Wish;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is promised to whom, computed from what the world has done. Of a database it believes only which subscriptions it calls complete.
+ *
+ * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has wanted them from the
+ * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
+ * agreement in the end is promised, between neighbours.
+ *
+ * <p>A document that somebody has evicted is left out of the order from then on, since its versions may go back for its evictor, and so is a
+ * collection whose scope was ever restricted. A first download may be overtaken by a subscription that is made while it runs: then it counts as the later one.
+ */
+public final class Claims {
+    private final Population population;
+    private BiPredicate<Integer, Wish> isComplete = (peer, wish) -> true;
+    private final List<TreeSet<Wish>> always = new ArrayList<>();
+    private final List<TreeSet<Wish>> wished = new ArrayList<>();
+    private final List<SyncScopes> scopes = new ArrayList<>();
+    private final TreeSet<DocumentKey> evicted = new TreeSet<>();
+    private final TreeSet<DocumentKey> untraced = new TreeSet<>();
+    private final TreeSet<DocumentKey> deleted = new TreeSet<>();
+    private final TreeSet<DocumentKey> outlived = new TreeSet<>();
+    private final TreeSet<DocumentKey> locked = new TreeSet<>();
+    private final TreeSet<String> scoped = new TreeSet<>();
+    private final TreeSet<String> blind = new TreeSet<>();
+    private boolean isTimeKept = true;
+    private final TreeSet<String> completed = new TreeSet<>();
+    private final TreeSet<String> ownKinds = new TreeSet<>();
+    private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
+
+    /** Peers that have had their first wishes complete by somebody, and those that wished for more before that. */
+    private final BitSet settled = new BitSet();
+
+    private final BitSet hasty = new BitSet();
+    private final TreeSet<Wish> overtaken = new TreeSet<>();
+
+    public Claims(Population population) {
+        this.population = population;
+        for (SortedSet<Wish> wishes : population.wishes()) {
+            always.add(new TreeSet<>(wishes));
+            wished.add(new TreeSet<>(wishes));
+            scopes.add(new SyncScopes(new TreeMap<>()));
+        }
+    }
+
+    /**
+     * Downloads are shown before they have ended in this world: order is promised only for what a peer tells its users to be complete.
+     *
+     * @param saysIt whether it says so of a subscription now
+     */
+    public void believe(BiPredicate<Integer, Wish> saysIt) {
+        isComplete = saysIt;
+    }
+
+    // ---- what happens
+
+    /** The subscription is complete, and must stay in order even if the peer meets somebody now who has to complete it first. */
+    public void completed(int peer, Wish wish) {
+        completed.add(peer + " " + wish);
+    }
+
+    private boolean isHeldToOrder(int peer, Wish wish) {
+        return completed.contains(peer + " " + wish) || isComplete.test(peer, wish);
+    }
+
+    public void added(int peer, Wish wish) {
+        wished.get(peer).add(wish);
+        if (!settled.get(peer)) {
+            hasty.set(peer);
+        }
+    }
+
+    /** The peer shows what one supplier has of some wishes, completely or in part. */
+    void supplied(int peer, Set<Wish> complete, Set<Wish> inPart) {
+        if (complete.containsAll(always.get(peer))) {
+            settled.set(peer);
+        } else if (hasty.get(peer)) {
+            always.get(peer).stream()
+                    .filter(wish -> !complete.contains(wish) && !inPart.contains(wish))
+                    .forEach(overtaken::add);
+        }
+    }
+
+    public void cancelled(int peer, Wish wish) {
+        wished.get(peer).remove(wish);
+        always.get(peer).remove(wish);
+        wantedByAll.clear();
+    }
+
+    public void restricted(int peer, SyncScopes to) {
+        scopes.set(peer, to);
+        scoped.addAll(to.byCollection().keySet());
+    }
+
+    void evicted(DocumentKey key) {
+        evicted.add(key);
+    }
+
+    /** The peer has written a document. Who did not hold it, or only a version that its queries did not select, does not know what others hold. */
+    void written(int peer, DocumentKey key, @Nullable Record before, Delta delta) {
+        if (before == null || !isSelected(always.get(peer), before)) {
+            blind.add(peer + " " + key);
+        }
+        Dot kind = Wish.kindOf(delta.slots());
+        if (kind != null && (before == null || !before.vv().covers(kind))) {
+            ownKinds.add(peer + " " + key + " " + kind);
+        }
+    }
+
+    void deleted(DocumentKey key) {
+        deleted.add(key);
+    }
+
+    /** So much time goes by that nobody has to remember the deletions until now. */
+    public void outlived() {
+        outlived.addAll(deleted);
+        evicted.addAll(deleted);
+        deleted.clear();
+    }
+
+    /** Whether peers may have forgotten that the document was deleted. */
+    boolean isOutlived(DocumentKey key) {
+        return outlived.contains(key);
+    }
+
+    /** Somebody lets nobody read the document, nor write it. */
+    public void locked(DocumentKey key) {
+        locked.add(key);
+        evicted.add(key);
+    }
+
+    boolean isLocked(DocumentKey key) {
+        return locked.contains(key);
+    }
+
+    /** The document has lost the field that tells its tenant, and no tombstone tells it either. */
+    void untraced(DocumentKey key) {
+        untraced.add(key);
+        wantedByAll.remove(key);
+    }
+
+    /** A clock was set. Who writes with a wrong clock does not write in the order of times any more. */
+    public void timeJumped() {
+        isTimeKept = false;
+    }
+
+    /** Whether nobody may ever show anything without what it depends on. */
+    boolean isAllInOrder() {
+        boolean isEqual = always.stream()
+                .allMatch(wishes ->
+                        wishes.equals(always.getFirst()) && wishes.stream().allMatch(Wish::isWhole));
+        return isTimeKept
+                && evicted.isEmpty()
+                && scoped.isEmpty()
+                && untraced.isEmpty()
+                && overtaken.isEmpty()
+                && wished.stream().flatMap(Collection::stream).noneMatch(Wish::isMutable)
+                && (population.isShrinking() || isEqual)
+                && always.equals(wished)
+                && always.equals(population.wishes());
+    }
+
+    // ---- what is wanted now
+
+    public SortedSet<Wish> wished(int peer) {
+        return wished.get(peer);
+    }
+
+    public SyncScopes scopes(int peer) {
+        return scopes.get(peer);
+    }
+
+    // ---- what is promised
+
+    /** Whether a supplier of the peer may be held to its word on the document: whatever passes it, the peer gets. */
+    boolean isPromised(int peer, DocumentKey key) {
+        return isPromised(always.get(peer), key);
+    }
+
+    /** Likewise for who has these wishes. */
+    boolean isPromised(SortedSet<Wish> wishes, DocumentKey key) {
+        return !evicted.contains(key) && !scoped.contains(key.collection()) && isIn(wishes, key);
+    }
+
+    /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
+    boolean isUnhindered(DocumentKey key) {
+        return !scoped.contains(key.collection()) && !locked.contains(key) && !outlived.contains(key);
+    }
+
+    private boolean isOvertaken(DocumentKey key) {
+        return overtaken.stream().anyMatch(wish -> wish.collection().equals(key.collection()));
+    }
+
+    /** Whether the peer never shows anything without what of this document that depends on. */
+    boolean isInOrder(int peer, DocumentKey key) {
+        return isPromised(peer, key)
+                && !isOvertaken(key)
+                && always.get(peer).stream().anyMatch(wish -> wish.covers(key) && isHeldToOrder(peer, wish))
+                && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
+    }
+
+    /** Whether everybody who wants something of the document gets all of it, and so can pass it on. */
+    private boolean isPassedOn(DocumentKey key) {
+        return always.stream()
+                .allMatch(wishes -> wishes.stream().noneMatch(wish -> wish.covers(key)) || isIn(wishes, key));
+    }
+
+    private boolean isWantedByAll(DocumentKey key) {
+        return wantedByAll.computeIfAbsent(key, wanted -> always.stream().allMatch(wishes -> isIn(wishes, wanted)));
+    }
+
+    /**
+     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only one supplier, which takes the
+     * whole collection. Not while the kind is of the peer's own choice: until the supplier hears of it, the document may have left the query there.
+     */
+    boolean isInOrderWhileSelected(int peer, Record record) {
+        DocumentKey key = record.key();
+        String held = peer + " " + key;
+        return population.isShrinking()
+                && !evicted.contains(key)
+                && !scoped.contains(key.collection())
+                && always.get(peer).stream().anyMatch(wish -> wish.selects(record) && isComplete.test(peer, wish))
+                && isPassedOn(key)
+                && !isOvertaken(key)
+                && !blind.contains(held)
+                && !ownKinds.contains(held + " " + Wish.kindOf(record.document().slots()));
+    }
+
+    /** Whether in the end the peer has all of the document that its neighbour has. */
+    boolean isOwed(int supplier, int receiver, DocumentKey key) {
+        return !locked.contains(key) && isOpen(supplier, receiver, key.collection()) && isIn(wished.get(receiver), key);
+    }
+
+    /**
+     * Likewise, because of what the document is now. Who keeps a collection to himself may select a document by what he has written into it, and
+     * nobody else knows of that.
+     */
+    boolean isOwedWhileSelected(int supplier, int receiver, Record record) {
+        String collection = record.key().collection();
+        return isOpen(supplier, receiver, collection)
+                && isOpen(receiver, supplier, collection)
+                && isSelected(wished.get(receiver), record);
+    }
+
+    /** Whether the supplier's scope lets the collection pass to the receiver now. */
+    boolean isOpen(int supplier, int receiver, String collection) {
+        return scopes.get(supplier).of(collection).admits(population.servers().get(receiver));
+    }
+
+    private static boolean isSelected(SortedSet<Wish> wishes, Record record) {
+        return wishes.stream().anyMatch(wish -> wish.selects(record));
+    }
+
+    private boolean isIn(SortedSet<Wish> wishes, DocumentKey key) {
+        for (Wish wish : wishes) {
+            if (wish.covers(key) && (wish.form() != Wish.Form.FIELD || !untraced.contains(key))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

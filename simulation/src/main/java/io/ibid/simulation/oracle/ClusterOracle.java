@@ -1,0 +1,232 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.store.image.Token;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Wish;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** What is looked at in several peers at once: after every start, and when all have become quiet. */
+public final class ClusterOracle {
+    /**
+     * The facts about a run that decide which invariants apply.
+     *
+     * @param absent the peers that never start
+     * @param isScripted whether a scenario, rather than chance, decides what happens
+     */
+    public record Conditions(
+            Population population,
+            Machine machine,
+            SortedSet<Integer> absent,
+            boolean isScripted,
+            boolean changesSubscriptions) {}
+
+    private final Conditions conditions;
+    private final Oracle oracle;
+    private final List<SimulatedPeer> peers;
+    private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
+    private final TreeMap<Wish, QueryKey> keys = new TreeMap<>();
+
+    public ClusterOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
+        this.conditions = conditions;
+        this.oracle = oracle;
+        this.peers = peers;
+    }
+
+    /** Where a token says to stand, the data must stand; what others believe to be here must be here. */
+    public void tokensHold(SimulatedPeer peer, Published state) {
+        for (SimulatedPeer other : peers) {
+            SimulatedPeer.Process process = other.process();
+            if (other != peer && process != null) {
+                tokenHolds(peer.number(), state, process.database().store().storeId());
+                Predicate<DocumentKey> promised = key -> oracle.claims().isPromised(peer.number(), key);
+                oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer), promised);
+            }
+        }
+    }
+
+    /** For each query that it calls complete, however lately that was subscribed to. */
+    public void tokenHolds(int peer, Published state, StoreId supplier) {
+        Token stored = state.token(supplier);
+        Integer other = peerByStore.get(supplier);
+        if (stored != null && other != null) {
+            ResumeToken token = ResumeToken.decode(stored.bytes());
+            SortedSet<Wish> complete = wishesAmong(peer, token.complete());
+            oracle.has(
+                    "I6",
+                    peer,
+                    state,
+                    other,
+                    token.commit(),
+                    key -> oracle.claims().isPromised(complete, key));
+        }
+    }
+
+    public void forgetStoresOf(int peer) {
+        peerByStore.values().removeIf(owner -> owner == peer);
+    }
+
+    /** The peer has opened its store. */
+    public void started(int peer, Published state) {
+        peerByStore.put(state.storeId(), peer);
+        peerByStore.keySet().forEach(supplier -> supplied(peer, state, supplier));
+    }
+
+    /** Notes for which of its wishes the peer shows something of the supplier's. */
+    public void supplied(int peer, Published state, StoreId supplier) {
+        Token stored = state.token(supplier);
+        if (stored != null && conditions.changesSubscriptions()) {
+            ResumeToken token = ResumeToken.decode(stored.bytes());
+            ResumeToken.Partial partial = token.partial();
+            oracle.claims()
+                    .supplied(
+                            peer,
+                            wishesAmong(peer, token.complete()),
+                            partial == null ? Set.of() : wishesAmong(peer, partial.queries()));
+        }
+    }
+
+    private SortedSet<Wish> wishesAmong(int peer, Set<QueryKey> queries) {
+        SortedSet<Wish> wishes = new TreeSet<>(oracle.claims().wished(peer));
+        if (!queries.contains(QueryKey.EVERYTHING)) {
+            wishes.removeIf(
+                    wish -> !queries.contains(keys.computeIfAbsent(wish, it -> QueryKey.of(it.subscription()))));
+        }
+        return wishes;
+    }
+
+    /** What a process believes that a peer has, as users read it. */
+    public static long acknowledged(SimulatedPeer.Process process, SimulatedPeer peer) {
+        for (Value.Struct row :
+                process.database().sync().systemCollections().getFirst().rows()) {
+            if (row.get("_id").equals(Value.of(peer.peerKey().toString()))
+                    && row.get("documents") instanceof Value.Struct documents
+                    && documents.get("synced_up_to_local_commit_id") instanceof Value.Int commit) {
+                return commit.value();
+            }
+        }
+        return 0;
+    }
+
+    /** Nothing happens any more: everything that was promised for the end must be so. */
+    public void settled(List<String> collections) {
+        for (SimulatedPeer peer : peers) {
+            if (conditions.absent().contains(peer.number())) {
+                continue;
+            }
+            SimulatedPeer.Process process = processOf(peer);
+            try (Published state = process.database().published()) {
+                tokensHold(peer, state);
+                IndexOracle.checkComplete(peer, state, collections);
+                if (!conditions.population().servers().get(peer.number())) {
+                    oracle.evictionsLostNothing(peer.number(), state, dialsServer(peer.number()));
+                }
+                if (conditions.isScripted() && conditions.population().servers().contains(true)) {
+                    oracle.isTrue(peer.number(), state);
+                }
+            }
+            IndexOracle.check(peer);
+            if (isAllInOrder() && gaps(process) > 0) {
+                throw new Violation("I2", peer.address() + " counts causal gaps where there are none");
+            }
+            if (process.stagedEntries() > 0) {
+                throw new Violation(
+                        "I11", peer.address() + " is quiet and has " + process.stagedEntries() + " entries in scratch");
+            }
+        }
+        for (int number = 0; number < peers.size(); number++) {
+            for (int other : conditions.population().dials().get(number)) {
+                if (!conditions.absent().contains(number)
+                        && !conditions.absent().contains(other)) {
+                    neighbours(peers.get(number), peers.get(other));
+                    neighbours(peers.get(other), peers.get(number));
+                }
+            }
+        }
+    }
+
+    private boolean dialsServer(int peer) {
+        return conditions.population().dials().get(peer).stream()
+                .anyMatch(other -> conditions.population().servers().get(other)
+                        && !conditions.absent().contains(other));
+    }
+
+    private boolean isAllInOrder() {
+        return !conditions.isScripted()
+                && conditions.machine().clockSkewMsMax() <= 1_000
+                && oracle.claims().isAllInOrder();
+    }
+
+    /** Documents that came after something that depends on them, as far as the sessions of the process have noticed. */
+    public static long gaps(SimulatedPeer.Process process) {
+        long gaps = 0;
+        for (SystemCollection collection : process.database().sync().systemCollections()) {
+            for (Value.Struct row : collection.rows()) {
+                gaps += row.get("causal_gaps") instanceof Value.Int(long count) ? count : 0;
+            }
+        }
+        return gaps;
+    }
+
+    private static SimulatedPeer.Process processOf(SimulatedPeer peer) {
+        SimulatedPeer.Process process = peer.process();
+        if (process == null) {
+            throw new Violation("I5", peer.address() + " is not there in the end");
+        }
+        return process;
+    }
+
+    /** Whether the process lists a document that the receiver refuses. Only a document that the world has locked may be listed. */
+    private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
+        boolean isRefusing = false;
+        for (SystemCollection collection : process.database().sync().systemCollections()) {
+            if (collection.name().equals("sync_degradations")) {
+                for (Value.Struct row : collection.rows()) {
+                    if (!(row.get("collection") instanceof Value.Text(String name))
+                            || !oracle.claims()
+                                    .isLocked(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
+                        throw new Violation("I4", "a document does not sync for no reason: " + row);
+                    }
+                    isRefusing |= row.get("receiverPeerKey")
+                            .equals(Value.of(receiver.peerKey().toString()));
+                }
+            }
+        }
+        return isRefusing;
+    }
+
+    private void neighbours(SimulatedPeer supplier, SimulatedPeer receiver) {
+        SimulatedPeer.Process process = processOf(supplier);
+        try (Published has = process.database().published();
+                Published gets = processOf(receiver).database().published()) {
+            oracle.caughtUp(supplier.number(), has, receiver.number(), gets);
+            long acknowledged = acknowledged(process, receiver);
+            if (isRefusing(process, receiver)) {
+                if (acknowledged >= has.commitId()) {
+                    throw new Violation(
+                            "I9",
+                            supplier.address() + " is synced with " + receiver.address() + ", which refuses a change");
+                }
+            } else if (acknowledged != has.commitId()) {
+                throw new Violation(
+                        "I9",
+                        supplier.address() + " is quiet at commit " + has.commitId() + " and " + receiver.address()
+                                + " has acknowledged only " + acknowledged);
+            }
+        }
+    }
+}

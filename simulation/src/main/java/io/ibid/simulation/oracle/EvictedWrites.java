@@ -1,0 +1,81 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has it. */
+final class EvictedWrites {
+    private final Claims claims;
+    private final Map<Integer, TreeSet<DocumentKey>> evictedByPeer = new TreeMap<>();
+
+    /** By document and peer: all events that the peer has ever shown. */
+    private final Map<DocumentKey, TreeMap<Integer, VersionVector>> everShown = new TreeMap<>();
+
+    /** Peers whose folder was put back, and so lost writes for another reason. */
+    private final BitSet restored = new BitSet();
+
+    EvictedWrites(Claims claims) {
+        this.claims = claims;
+    }
+
+    void evicted(int peer, DocumentKey key) {
+        evictedByPeer.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
+    }
+
+    void shown(int peer, DocumentKey key, VersionVector vv) {
+        everShown.computeIfAbsent(key, first -> new TreeMap<>()).merge(peer, vv, VersionVector::join);
+    }
+
+    void restored(int peer) {
+        restored.set(peer);
+    }
+
+    /**
+     * Checks a device when the run has become quiet.
+     *
+     * @param hasServer whether it is connected to a server, which must have released all its retained copies
+     */
+    void requireKept(int device, Published state, boolean hasServer, Function<DocumentKey, List<Written>> writes) {
+        for (DocumentKey key : evictedByPeer.getOrDefault(device, new TreeSet<>())) {
+            if (restored.get(device) || !claims.isUnhindered(key)) {
+                continue;
+            }
+            Record copy = state.retained().get(key);
+            if (copy != null && hasServer) {
+                throw new Violation(
+                        "I15", "peer " + device + " is connected to a server and still retains " + Oracle.name(key));
+            }
+            for (Written transaction : writes.apply(key)) {
+                Dot dot = transaction.dot(key);
+                if (transaction.origin() == device
+                        && !covers(copy, dot)
+                        && !covers(state.record(key), dot)
+                        && !hasArrived(device, key, dot)) {
+                    throw new Violation(
+                            "I15",
+                            "peer " + device + " has evicted " + Oracle.name(key)
+                                    + ", and no other peer ever got transaction " + transaction.id());
+                }
+            }
+        }
+    }
+
+    private static boolean covers(@Nullable Record record, Dot dot) {
+        return record != null && record.vv().covers(dot);
+    }
+
+    private boolean hasArrived(int device, DocumentKey key, Dot dot) {
+        return everShown.getOrDefault(key, new TreeMap<>()).entrySet().stream()
+                .anyMatch(shown -> shown.getKey() != device && shown.getValue().covers(dot));
+    }
+}

@@ -1,0 +1,70 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Message;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads all frames of a world and keeps which kinds of messages there were. One thread. */
+public final class MessageLog {
+    /** What peers can say to each other, and of RESET the reasons. ECHO is not among them: it is reserved, and nobody says it. */
+    public static final List<String> ALL = List.of(
+            "HELLO",
+            "SUBS",
+            "RESUME",
+            "RESUME_OK",
+            "RESET STORE",
+            "RESET CHAIN",
+            "RESET AHEAD",
+            "RESET REAPED",
+            "RESET OLD",
+            "RESET FILTER",
+            "RECON",
+            "HELD",
+            "CHUNK",
+            "CUT",
+            "ACK",
+            "NEED",
+            "FORGET",
+            "CREDIT",
+            "MODE",
+            "PING",
+            "ERROR");
+
+    private static final int SESSION_CHANNEL = 0;
+
+    private final TreeSet<String> labels = new TreeSet<>();
+    private @Nullable String accusation;
+
+    /** Reads the frames of one end of a connection, and hands on their messages. */
+    public Consumer<byte[]> reader(Consumer<Message> heard) {
+        FrameReader reader = new FrameReader();
+        return frame -> {
+            if (frame[0] == SESSION_CHANNEL) {
+                reader.open(frame);
+                for (Message message = reader.next(); message != null; message = reader.next()) {
+                    labels.add(message instanceof Message.Reset reset ? "RESET " + reset.reason() : message.label());
+                    if (message instanceof Message.Fault fault && fault.code().isViolation()) {
+                        accusation = fault.text();
+                    }
+                    heard.accept(message);
+                }
+            }
+        };
+    }
+
+    /** For worlds in which all are honest. The next session mends the harm, so nothing else would tell. */
+    public void requireNobodyAccused() {
+        if (accusation != null) {
+            throw new Violation("I12", "an honest peer was cut off: " + accusation);
+        }
+    }
+
+    public SortedSet<String> labels() {
+        return Collections.unmodifiableSortedSet(labels);
+    }
+}

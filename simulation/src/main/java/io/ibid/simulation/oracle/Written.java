@@ -1,0 +1,70 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction.
+ *
+ * @param origin the peer that wrote it
+ * @param time of its tick
+ * @param dots per document its event there
+ * @param deleted the documents that it deletes
+ * @param past all that its writer could see, and what that depends on
+ */
+record Written(
+        int id,
+        int origin,
+        long time,
+        SortedMap<DocumentKey, Dot> dots,
+        SortedSet<DocumentKey> deleted,
+        SortedMap<DocumentKey, VersionVector> past) {
+
+    Dot dot(DocumentKey key) {
+        Dot dot = dots.get(key);
+        if (dot == null) {
+            throw new AssertionError("transaction " + id + " did not write " + key);
+        }
+        return dot;
+    }
+
+    /** Adds what somebody who sees the transaction must see as well. */
+    void joinTo(TreeMap<DocumentKey, VersionVector> need) {
+        past.forEach((key, vector) -> need.merge(key, vector, VersionVector::join));
+        dots.forEach((key, dot) -> need.merge(key, VersionVector.of(dot.actor(), dot.hlc()), VersionVector::join));
+    }
+
+    /** Whether nothing of the document is left behind the event. */
+    static boolean isDeletion(Delta delta) {
+        for (int i = 0; i < delta.slots().size(); i++) {
+            if (delta.slots().slot(i).isLive()) {
+                return false;
+            }
+        }
+        return delta.complete();
+    }
+
+    /** Null for an INITIAL document: it is one event whoever brings it in, and belongs to nobody's transaction. */
+    static @Nullable Dot newDot(VersionVector before, VersionVector after) {
+        boolean isInitial = false;
+        for (int i = 0; i < after.size(); i++) {
+            Dot dot = new Dot(after.hlc(i), after.actor(i));
+            if (!before.covers(dot)) {
+                if (!dot.actor().isInitial()) {
+                    return dot;
+                }
+                isInitial = true;
+            }
+        }
+        if (isInitial) {
+            return null;
+        }
+        throw new Violation("I7", "a local write whose dot was known before");
+    }
+}

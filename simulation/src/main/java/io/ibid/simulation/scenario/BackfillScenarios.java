@@ -1,0 +1,159 @@
+package io.ibid.simulation.scenario;
+
+import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Topology;
+import io.ibid.simulation.population.Wish;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Long first downloads in which a rule matters: they break off at a certain moment, or are shown as they come while something else must stay in order.
+ * Peer 0 is a server, peer 1 downloads.
+ */
+final class BackfillScenarios {
+    static final Set<Switch> RULES = Collections.unmodifiableSet(EnumSet.of(
+            Switch.TAGCUT, Switch.NEEDLOST, Switch.SPLITBACKFILL, Switch.PROGLANE, Switch.PROGMULTI, Switch.DIRTYCUT));
+
+    private static final String OTHER = "b";
+    private static final Wish ALL = Wish.whole(Stage.COLLECTION);
+    private static final Wish ALL_OTHERS = Wish.whole(OTHER);
+    private static final Wish SOME = new Wish(Stage.COLLECTION, 1, Wish.Form.MUTABLE);
+    private static final int LONG = 400;
+
+    private BackfillScenarios() {}
+
+    static Population population(Switch rule) {
+        SortedSet<Wish> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
+        SortedSet<Wish> one = new TreeSet<>(List.of(ALL));
+        SortedSet<Wish> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));
+        return switch (rule) {
+            case TAGCUT -> pair(both);
+            case NEEDLOST -> pair(some);
+            case PROGLANE, SPLITBACKFILL -> pair(one);
+            case PROGMULTI ->
+                new Population(
+                        Topology.FULL_MESH,
+                        List.of(0, 0, 0),
+                        List.of(List.of(), List.of(0, 2), List.of(0)),
+                        List.of(true, false, true),
+                        List.of(both, one, both),
+                        false);
+            case DIRTYCUT ->
+                new Population(
+                        Topology.CHAIN,
+                        List.of(0, 0, 1),
+                        List.of(List.of(), List.of(0), List.of(1)),
+                        List.of(true, false, false),
+                        List.of(one, one, one),
+                        false);
+            default -> throw new AssertionError(rule);
+        };
+    }
+
+    private static Population pair(SortedSet<Wish> wishes) {
+        SortedSet<Wish> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
+        return new Population(
+                Topology.CHAIN,
+                List.of(0, 0),
+                List.of(List.of(), List.of(0)),
+                List.of(true, false),
+                List.of(both, wishes),
+                false);
+    }
+
+    /** The supplier has passed a document that a scope kept back; the scope opens while the download is broken off. */
+    static void closedWhileBroken(Stage stage) {
+        stage.start(0);
+        stage.fill(0, OTHER, 1, 10);
+        stage.fill(0, Stage.COLLECTION, 300, LONG);
+        stage.scope(0, OTHER, SyncScope.BIG_PEER_ONLY);
+        stage.start(1);
+        stage.run(300);
+        stage.runUpTo(400);
+        stage.resetLink();
+        stage.scope(0, OTHER, SyncScope.ALL_PEERS);
+    }
+
+    /** A document entered the query while nobody looked, so that it has to come again; the link breaks when that has been said. */
+    static void brokenAfterNeed(Stage stage) {
+        stage.start(0, 1);
+        stage.put(0, "x");
+        stage.kind(0, "x", 0);
+        stage.kind(0, "y", 1);
+        stage.await(() -> stage.isCaughtUp(1, 0));
+        stage.run(1_000);
+        stage.cancel(1, SOME);
+        stage.run(1_000);
+        stage.kind(0, "x", 1);
+        stage.run(2_000);
+        stage.subscribe(1, SOME);
+        stage.awaitMessage("NEED");
+        stage.resetLink();
+    }
+
+    /** A small collection is downloaded while much of another one changes that the peer has subscribed to before. */
+    static void besideManyChanges(Stage stage) {
+        stage.start(0, 1);
+        stage.put(0, "x");
+        stage.fill(0, OTHER, 1, 10);
+        stage.await(() -> stage.shows(1, "x") && stage.isCaughtUp(1, 0));
+        stage.run(1_000);
+        stage.subscribe(1, ALL_OTHERS);
+        for (int i = 0; i < 40; i++) {
+            stage.fill(0, Stage.COLLECTION, 20, LONG);
+            stage.runUpTo(20);
+        }
+    }
+
+    /** While a collection is downloaded and shown, more of it is written, each time after something that the peer has subscribed to before. */
+    static void aheadOfTheLiveLane(Stage stage) {
+        stage.start(0, 1);
+        stage.put(0, "x");
+        stage.fill(0, OTHER, 50, LONG);
+        stage.await(() -> stage.shows(1, "x") && stage.isCaughtUp(1, 0));
+        stage.run(1_000);
+        stage.subscribe(1, ALL_OTHERS);
+        for (int i = 0; i < 40; i++) {
+            stage.put(0, "x" + i);
+            stage.put(0, "y" + i);
+            stage.fill(0, OTHER, 5, LONG);
+            stage.runUpTo(10);
+        }
+    }
+
+    /** Another server has an answer, and a later version of the question: the answer comes first, while the question is wanted in order. */
+    static void besideAnotherSupplier(Stage stage) {
+        stage.cut(0, 2);
+        stage.cut(1, 2);
+        stage.start(0, 1, 2);
+        stage.put(0, "w");
+        stage.await(() -> stage.shows(1, "w") && stage.isCaughtUp(1, 0));
+        stage.run(1_000);
+        stage.requireOrder(1, ALL);
+        stage.put(2, "question");
+        stage.fill(2, Stage.COLLECTION, 100, LONG);
+        stage.put(2, "question");
+        stage.heal(1, 2);
+        stage.run(10_000);
+    }
+
+    /** Somebody shows the first half of a download, and gets a partner who wants the same. */
+    static void passedOnEarly(Stage stage) {
+        stage.start(0);
+        stage.put(0, "question");
+        for (int i = 0; i < 10; i++) {
+            stage.fill(0, Stage.COLLECTION, 30, LONG);
+        }
+        stage.put(0, "question");
+        stage.start(1);
+        stage.await(() -> stage.count(1, Stage.COLLECTION) > 0);
+        stage.start(2);
+        stage.run(5_000);
+    }
+}

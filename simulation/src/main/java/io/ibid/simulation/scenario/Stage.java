@@ -1,0 +1,358 @@
+package io.ibid.simulation.scenario;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.Oracle;
+import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.population.Wish;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A world as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the beginning. One thread. */
+public final class Stage {
+    /** The collection that everything happens in. */
+    public static final String COLLECTION = "a";
+
+    private static final long DAY_MS = 86_400_000;
+    private static final long PATIENCE_MS = 60_000;
+    private static final int COMMITS_AHEAD = 100;
+
+    private final Cluster cluster;
+    private final Ablation ablation;
+    private final Oracle oracle;
+    private final SplittableRandom random;
+    /** All transactions, in the order in which they were decided. */
+    private final List<Change.Local> log = new ArrayList<>();
+
+    private long written;
+
+    public Stage(Cluster cluster, Ablation ablation, Oracle oracle, SplittableRandom random) {
+        this.cluster = cluster;
+        this.ablation = ablation;
+        this.oracle = oracle;
+        this.random = random;
+    }
+
+    /** The rules that are left out. */
+    Ablation ablation() {
+        return ablation;
+    }
+
+    // ---- peers and links
+
+    void start(int... numbers) {
+        for (int number : numbers) {
+            cluster.start(cluster.peers().get(number));
+        }
+    }
+
+    void stop(int... numbers) {
+        for (int number : numbers) {
+            cluster.trace(SimulatedPeer.ADDRESS + number, "stop", "");
+            cluster.peers().get(number).die(false);
+        }
+    }
+
+    /** What the one says does not reach the other; what the other says does. */
+    void silence(int from, int to) {
+        cluster.network().cut(SimulatedPeer.ADDRESS + from, SimulatedPeer.ADDRESS + to);
+    }
+
+    void cut(int a, int b) {
+        cluster.network().cut(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
+        cluster.network().cut(SimulatedPeer.ADDRESS + b, SimulatedPeer.ADDRESS + a);
+    }
+
+    void heal(int a, int b) {
+        cluster.network().heal(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
+    }
+
+    /** Whatever connection there is breaks, with all that is under way. */
+    void resetLink() {
+        cluster.trace("network", "reset", "");
+        cluster.network().resetOne();
+    }
+
+    void scope(int number, SyncScope scope) {
+        scope(number, COLLECTION, scope);
+    }
+
+    void scope(int number, String collection, SyncScope scope) {
+        TreeMap<String, SyncScope> scopes = new TreeMap<>();
+        scopes.put(collection, scope);
+        cluster.trace(SimulatedPeer.ADDRESS + number, "scope", collection + " " + scope.text());
+        cluster.restrict(cluster.peers().get(number), new SyncScopes(scopes));
+    }
+
+    /** From its next start on the peer lets nobody read the document, and takes nobody's changes of it. */
+    void lock(int number, String id) {
+        oracle.claims().locked(key(id));
+        SimulatedPeer peer = cluster.peers().get(number);
+        peer.guard(new Forbidden(key(id), null, peer.peerKey()));
+    }
+
+    /** From everybody's next start on the peer may not have the document. */
+    void forbid(int number, String id) {
+        oracle.claims().locked(key(id));
+        PeerKey reader = cluster.peers().get(number).peerKey();
+        cluster.peers().forEach(peer -> peer.guard(new Forbidden(key(id), reader, peer.peerKey())));
+    }
+
+    /** From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep a document deleted. */
+    void ignorePurgeRecords() {
+        cluster.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
+    }
+
+    /** From everybody's next start on all may have everything. */
+    void allow() {
+        cluster.peers().forEach(peer -> peer.guard(Access.ALL));
+    }
+
+    void requireUnseen(int number, String id) {
+        if (shows(number, id)) {
+            throw new Violation("I10", "peer " + number + " shows " + id + ", which it may not have");
+        }
+    }
+
+    /** The peer must have a document, with what another one has written into it. */
+    void requireSeen(int number, String id, int author) {
+        Record record = record(number, id);
+        if (record == null || record.view().field("by" + author) == null) {
+            throw new Violation("I5", "peer " + number + " lacks what " + author + " has written into " + id);
+        }
+    }
+
+    /** What is on the disk of the peer now. */
+    PowerCutStorage backup(int number) {
+        return cluster.peers().get(number).disk().copy(random.nextLong());
+    }
+
+    /** Puts the disk of a stopped peer back. */
+    void restore(int number, PowerCutStorage backup, boolean isNoticed) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "restore", "");
+        cluster.peers().get(number).restore(backup, isNoticed);
+    }
+
+    void subscribe(int number, Wish wish) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "subscribe", wish);
+        oracle.claims().added(number, wish);
+        processOf(number).database().sync().subscriptions().add(wish.subscription());
+    }
+
+    void cancel(int number, Wish wish) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "cancel", wish);
+        oracle.claims().cancelled(number, wish);
+        processOf(number).database().sync().subscriptions().remove(wish.subscription());
+    }
+
+    /** From now on the subscription must stay in order, whatever else the peer takes to be incomplete. */
+    void requireOrder(int number, Wish wish) {
+        oracle.claims().completed(number, wish);
+    }
+
+    /** Somebody who breaks the protocol, in the place of a peer that never comes. */
+    HostilePeer liar(int number) {
+        return new HostilePeer(cluster.network(), number);
+    }
+
+    // ---- time
+
+    void run(long ms) {
+        cluster.time().runUntil(cluster.time().nowUs() + ms * 1_000);
+    }
+
+    /** Anything between nothing and so many milliseconds. */
+    void runUpTo(long ms) {
+        cluster.time().runUntil(cluster.time().nowUs() + random.nextLong(ms * 1_000));
+    }
+
+    /** Goes on as soon as it is so, or after a minute: where a rule is left out it may never be. */
+    void await(BooleanSupplier isSo) {
+        long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
+        while (!isSo.getAsBoolean() && cluster.time().nowUs() < endUs) {
+            run(1);
+        }
+    }
+
+    /** As soon as somebody says such a message, before it arrives. */
+    void awaitMessage(String label) {
+        long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
+        while (!cluster.seen().contains(label) && cluster.time().nowUs() < endUs) {
+            cluster.time().runUntil(cluster.time().nowUs() + 10);
+        }
+    }
+
+    /** So long that deletions until now may be forgotten. Nobody should run: nothing happens for longer than it takes to tell. */
+    void passDays(int days) {
+        oracle.claims().outlived();
+        run(days * DAY_MS);
+    }
+
+    // ---- documents
+
+    /** One transaction of the peer, until it is durable and seen. */
+    private void write(int number, Consumer<Transaction> writes) {
+        SimulatedPeer.Process process = processOf(number);
+        boolean[] isDone = new boolean[1];
+        process.database()
+                .submitShared(
+                        head -> {
+                            Transaction transaction = head.transaction(
+                                    process.database().settings().writing());
+                            writes.accept(transaction);
+                            Change change = transaction.seal();
+                            if (change instanceof Change.Local local) {
+                                log.add(local);
+                                oracle.decided(number, head, local);
+                            }
+                            return change;
+                        },
+                        decided -> {
+                            isDone[0] = true;
+                            if (decided instanceof Decided.Failed(Throwable cause)
+                                    && cause instanceof Violation found) {
+                                throw found;
+                            }
+                        });
+        await(() -> isDone[0]);
+    }
+
+    /** Writes documents, or more into them, in one transaction. */
+    void put(int number, String... ids) {
+        written++;
+        write(number, t -> {
+            for (String id : ids) {
+                Value.Struct document = Value.Struct.builder()
+                        .put("_id", key(id).id().value())
+                        .put("by" + number, Value.of(written))
+                        .build();
+                t.insert(COLLECTION, document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+            }
+        });
+    }
+
+    /** Writes many long documents of a collection in one transaction. */
+    void fill(int number, String collection, int count, int characters) {
+        written++;
+        write(number, t -> {
+            for (int i = 0; i < count; i++) {
+                Value.Struct document = Value.Struct.builder()
+                        .put("_id", key("long-" + written + "-" + i).id().value())
+                        .put("text", Value.of("x".repeat(characters)))
+                        .build();
+                t.insert(collection, document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+            }
+        });
+    }
+
+    /** Makes so many commits, in a collection that nothing is promised of. */
+    void scribble(int number, int commits) {
+        Database database = processOf(number).database();
+        int[] done = new int[1];
+        for (int i = 0; i < commits; i++) {
+            Value.Struct document = Value.Struct.builder()
+                    .put("_id", key("scribble").id().value())
+                    .put("i", Value.of(i))
+                    .build();
+            database.submitShared(
+                    head -> {
+                        Transaction transaction =
+                                head.transaction(database.settings().writing());
+                        transaction.insert("scribbles", document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+                        return transaction.seal();
+                    },
+                    decided -> done[0]++);
+            int begun = i;
+            await(() -> begun - done[0] < COMMITS_AHEAD);
+        }
+        await(() -> done[0] == commits);
+    }
+
+    /** Gives a document another kind, and leaves the rest of it alone. */
+    void kind(int number, String id, int kind) {
+        write(number, t -> {
+            Value.Struct document = Value.Struct.builder()
+                    .put("_id", key(id).id().value())
+                    .put(Wish.KIND_FIELD, Value.of(kind))
+                    .build();
+            t.insert(COLLECTION, document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+        });
+    }
+
+    /** How many documents of the collection the peer shows. */
+    long count(int number, String collection) {
+        try (Published state = processOf(number).database().published()) {
+            return state.source(ReadSettings.SHOWN).count(collection);
+        }
+    }
+
+    void delete(int number, String id) {
+        write(number, t -> t.delete(COLLECTION, key(id).id()));
+    }
+
+    List<Change.Local> log() {
+        return Collections.unmodifiableList(log);
+    }
+
+    boolean shows(int number, String id) {
+        Record record = record(number, id);
+        return record != null && !record.isTombstone();
+    }
+
+    private @Nullable Record record(int number, String id) {
+        try (Published state = processOf(number).database().published()) {
+            return state.record(key(id));
+        }
+    }
+
+    public static DocumentKey key(String id) {
+        return new DocumentKey(COLLECTION, DocumentId.of(Value.of("t0-" + id)));
+    }
+
+    /** Whether the supplier has noted that the receiver is behind on something. */
+    boolean owes(int supplier, int receiver) {
+        StoreId store = processOf(receiver).database().store().storeId();
+        return !processOf(supplier).database().store().written().owed(store, 1).isEmpty();
+    }
+
+    /** Whether the partner has acknowledged everything that the peer has published. */
+    boolean isCaughtUp(int partner, int number) {
+        try (Published state = processOf(number).database().published()) {
+            return ClusterOracle.acknowledged(processOf(number), cluster.peers().get(partner)) == state.commitId();
+        }
+    }
+
+    private SimulatedPeer.Process processOf(int number) {
+        SimulatedPeer.Process process = cluster.peers().get(number).process();
+        if (process == null) {
+            throw new AssertionError("peer " + number + " does not run");
+        }
+        return process;
+    }
+}

@@ -1,0 +1,132 @@
+package io.ibid.simulation.scenario;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.workload.Traffic;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one seed makes of a world. Each seed draws everything anew, so that many seeds together meet what no plan would have thought of.
+ * Immutable.
+ *
+ * @param ablation rules to leave out
+ * @param stepsMax how many things happen at most
+ * @param absent peers that never come, to see whether it goes wrong without them too
+ * @param schedule what happens instead of chance, where chance would hardly lead; null in most worlds
+ * @param tuning the thresholds of all peers; null for those of production
+ */
+public record WorldPlan(
+        long seed,
+        Ablation ablation,
+        Population population,
+        Machine machine,
+        Traffic traffic,
+        long stepsMax,
+        SortedSet<Integer> absent,
+        @Nullable Scenario schedule,
+        boolean isStormy,
+        @Nullable Tuning tuning) {
+
+    private static final int CROWD = 100;
+
+    /** A world in which everything happens that is planned. */
+    public WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
+        this(
+                seed,
+                ablation,
+                population,
+                machine,
+                traffic,
+                Long.MAX_VALUE,
+                Collections.emptySortedSet(),
+                null,
+                false,
+                null);
+    }
+
+    /** The same world on other machines. */
+    public WorldPlan with(Machine other) {
+        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, isStormy, tuning);
+    }
+
+    /** The same world under other thresholds. */
+    public WorldPlan with(Tuning other) {
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, isStormy, other);
+    }
+
+    /** The same world, in a {@code Storm}. */
+    WorldPlan stormy() {
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, true, tuning);
+    }
+
+    /** The same world, in which a peer never comes. */
+    WorldPlan without(int peer) {
+        return only(stepsMax, new TreeSet<>(List.of(peer)));
+    }
+
+    /** The same world, with less in it. */
+    public WorldPlan only(long steps, SortedSet<Integer> without) {
+        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, isStormy, tuning);
+    }
+
+    /**
+     * The world of a seed.
+     *
+     * @param peers how many; 0: 10 to 30, and now and then only 3 to 9
+     */
+    public static WorldPlan of(long seed, int peers, Ablation ablation) {
+        if (!ablation.switches().isEmpty()) {
+            return Bias.plan(seed, peers, ablation, ablation);
+        }
+        SplittableRandom random = new SplittableRandom(seed * 31 + 17);
+        int drawn = random.nextInt(3) == 0 ? random.nextInt(3, 10) : random.nextInt(10, 31);
+        int count = peers > 0 ? peers : drawn;
+        Traffic traffic = Traffic.draw(random, count);
+        Population population = Population.draw(random, count, traffic.collections(), traffic.tenants());
+        return new WorldPlan(seed, ablation, population, Machine.draw(random), traffic);
+    }
+
+    /** Few peers with many documents, on machines where everything takes long and comes in small pieces. */
+    public static WorldPlan ofStorm(long seed, int peers, Ablation ablation) {
+        SplittableRandom random = new SplittableRandom(seed * 31 + 18);
+        boolean isHectic = random.nextBoolean();
+        int drawn = random.nextInt(2, isHectic ? 4 : 6);
+        Traffic traffic = isHectic ? Traffic.hectic(random) : Traffic.sparse(random);
+        Population population =
+                Population.draw(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
+        return new WorldPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
+    }
+
+    /** So many peers that not everything can be looked at. */
+    public boolean isCrowd() {
+        return peers() > CROWD;
+    }
+
+    /** Whether folders are put back to backups by chance: in a third of the worlds that have thresholds of their own. */
+    public boolean restoresFolders() {
+        return tuning != null && seed % 3 == 0;
+    }
+
+    /** How long peers have to agree in the end. A restored server is a new store, and peers first wait for a backfill of the former one. */
+    public long calmMs() {
+        return traffic.calmMs() + (restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0);
+    }
+
+    public ClusterOracle.Conditions conditions() {
+        boolean changesSubscriptions = isStormy || traffic.wishesPerSecond() > Traffic.NEVER;
+        return new ClusterOracle.Conditions(population, machine, absent, schedule != null, changesSubscriptions);
+    }
+
+    public int peers() {
+        return population.size();
+    }
+}

@@ -1,0 +1,52 @@
+package io.ibid.simulation.workload;
+
+import io.ibid.core.database.Indexing;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.value.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/** Creates and drops indexes at random while everything else happens. */
+public final class IndexChanges {
+    private static final List<Path> PATHS =
+            List.of(Path.of("x"), Path.of("y"), Path.of("m", "z"), Path.of("n"), Path.of("w"), Path.of("_id"));
+    private static final int NAMES = 4;
+
+    private final List<String> collections;
+    private final SplittableRandom random;
+
+    public IndexChanges(long seed, List<String> collections) {
+        this.collections = collections;
+        this.random = new SplittableRandom(seed * 53 + 7);
+    }
+
+    /** As a process does that has opened its database; only that the steps are so small that something happens between them. */
+    public void begin(Indexing indexing) {
+        indexing.setStepMax(random.nextInt(1, 4));
+        indexing.resume();
+    }
+
+    /** Creates an index or drops one. Gives what was tried. */
+    public String change(Indexing indexing) {
+        String collection = collections.get(random.nextInt(collections.size()));
+        String name = "i" + random.nextInt(NAMES);
+        // What becomes of it is seen on the disk; it may well fail with the disk.
+        if (random.nextInt(3) == 0) {
+            indexing.drop(collection, name, true, failure -> {});
+            return "drop " + collection + "." + name;
+        }
+        List<IndexShape.Key> keys = new ArrayList<>();
+        TreeSet<Path> paths = new TreeSet<>();
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            Path path = PATHS.get(random.nextInt(PATHS.size()));
+            if (paths.add(path)) {
+                keys.add(new IndexShape.Key(path, random.nextBoolean()));
+            }
+        }
+        indexing.create(
+                new IndexShape(collection, name, keys, random.nextInt(4) != 0), random.nextBoolean(), failure -> {});
+        return "create " + collection + "." + name + " " + keys;
+    }
+}

@@ -1,0 +1,101 @@
+package io.ibid.simulation.workload;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * What happens in a world: how much is written, changed and broken. All rates are of all peers together. Immutable.
+ *
+ * @param tenants to how many the documents of a collection belong
+ * @param documentsPerTenant in each collection
+ * @param busyMs how long it goes on, before everything is mended and must become quiet and equal
+ * @param indexingsPerSecond indexes created and dropped
+ * @param wishesPerSecond subscriptions added and cancelled
+ * @param scopesPerSecond sync scopes changed
+ * @param watchPercent of the processes have an observer
+ */
+public record Traffic(
+        List<String> collections,
+        int tenants,
+        int documentsPerTenant,
+        long busyMs,
+        double writesPerSecond,
+        double faultsPerSecond,
+        double indexingsPerSecond,
+        double wishesPerSecond,
+        double scopesPerSecond,
+        int powerCutPercent,
+        int evictPercent,
+        int deletePercent,
+        int watchPercent,
+        int textCharactersMax) {
+    public static final int TEXT_CHARACTERS_MAX = 1_600;
+
+    /** Almost never, but not never: a rate has to be positive. */
+    public static final double NEVER = 1e-9;
+
+    public static Traffic draw(SplittableRandom random, int peers) {
+        return new Traffic(
+                List.of("a", "b", "c").subList(0, random.nextInt(1, 4)),
+                random.nextInt(1, 4),
+                random.nextInt(1, 4),
+                random.nextLong(4_000, peers < 10 ? 12_000 : 7_000),
+                random.nextDouble(5, peers < 10 ? 40 : 20),
+                random.nextDouble(0.3, 3),
+                random.nextDouble(0.3, peers < 10 ? 4 : 1),
+                random.nextInt(3) == 0 ? random.nextDouble(0.2, 3) : NEVER,
+                random.nextInt(5) == 0 ? random.nextDouble(0.1, 1) : NEVER,
+                random.nextInt(0, 100),
+                random.nextInt(0, 8),
+                random.nextBoolean() ? 10 : 0,
+                random.nextInt(4) == 0 ? 50 : 0,
+                TEXT_CHARACTERS_MAX);
+    }
+
+    /** So many documents that most are not written again, which would bring them to whoever has missed them. */
+    public static Traffic sparse(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b", "c").subList(0, random.nextInt(1, 4)),
+                random.nextInt(1, 4),
+                random.nextInt(2, 16),
+                random.nextLong(4_000, 16_000),
+                random.nextDouble(5, 30),
+                random.nextDouble(0.05, 1),
+                NEVER,
+                random.nextBoolean() ? random.nextDouble(0.2, 5) : NEVER,
+                random.nextInt(8) == 0 ? random.nextDouble(0.1, 2) : NEVER,
+                random.nextInt(0, 100),
+                random.nextInt(3) == 0 ? random.nextInt(1, 20) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                TEXT_CHARACTERS_MAX);
+    }
+
+    /** Applications that never make up their minds, now and then with documents that take seconds on a slow link. */
+    public static Traffic hectic(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b").subList(0, random.nextInt(1, 3)),
+                random.nextInt(1, 3),
+                random.nextInt(4, 20),
+                random.nextLong(2_000, 6_000),
+                random.nextDouble(15, 50),
+                random.nextDouble(0.05, 1),
+                NEVER,
+                random.nextBoolean() ? random.nextDouble(3, 25) : NEVER,
+                random.nextInt(3) == 0 ? random.nextDouble(1, 10) : NEVER,
+                random.nextInt(0, 100),
+                random.nextBoolean() ? random.nextInt(5, 50) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                random.nextInt(3) == 0 ? 20_000 : TEXT_CHARACTERS_MAX);
+    }
+
+    /** How long it may take afterwards until all is quiet and equal. */
+    public long calmMs() {
+        return textCharactersMax > TEXT_CHARACTERS_MAX ? 240_000 : 45_000;
+    }
+
+    int documents() {
+        return collections.size() * tenants * documentsPerTenant;
+    }
+}
