@@ -86,11 +86,12 @@ public final class Ditto implements DittoResource {
         return identity.config().withPersistenceDirectory(directory);
     }
 
-    private Ditto(DittoConfig config) {
-        this(config, DittoFactory.open(config));
+    /** The same as {@link DittoFactory#create}. */
+    public Ditto(DittoConfig config) {
+        this(config, DittoFactory.open(Objects.requireNonNull(config, "config")));
     }
 
-    Ditto(DittoConfig config, OpenDatabase database) {
+    private Ditto(DittoConfig config, OpenDatabase database) {
         String name = "ibid-" + database.databaseId();
         this.config = config;
         this.database = database;
@@ -115,6 +116,7 @@ public final class Ditto implements DittoResource {
         this.store = new DittoBlockingStore(stagedStore, legacyStore);
         this.sync = new DittoBlockingSync(stagedSync);
         DittoLogger.opened(database.directory());
+        TransportSettings.warnOfInert(config.getExperimental());
     }
 
     private DittoBlockingStore blockingStore() {

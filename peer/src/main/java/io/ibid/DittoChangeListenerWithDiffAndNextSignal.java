@@ -1,8 +1,7 @@
 package io.ibid;
 
 /**
- * Hears the newest result of an observed query and how it differs from the one before, and asks for the next one when it can take it. The
- * result stays open until the listener closes it.
+ * Hears the newest result of an observed query and how it differs from the one before, and asks for the next one when it can take it.
  */
 @FunctionalInterface
 public interface DittoChangeListenerWithDiffAndNextSignal {

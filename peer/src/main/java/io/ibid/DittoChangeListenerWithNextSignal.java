@@ -1,8 +1,7 @@
 package io.ibid;
 
 /**
- * Hears the newest result of an observed query, and asks for the next one when it can take it. The result stays open until the listener
- * closes it.
+ * Hears the newest result of an observed query, and asks for the next one when it can take it.
  *
  * <p>It extends {@link DittoChangeListenerWithDiff} so that a lambda of two parameters without types means this interface, which is then
  * the more specific one of the two.

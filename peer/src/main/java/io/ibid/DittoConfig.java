@@ -3,6 +3,7 @@ package io.ibid;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -16,10 +17,16 @@ public final class DittoConfig {
     private final Connect connect;
     private final @Nullable String persistenceDirectory;
     private final Experimental experimental;
+    private final Map<String, @Nullable Object> systemParameters;
 
     private DittoConfig(
-            String databaseId, Connect connect, @Nullable String persistenceDirectory, Experimental experimental) {
+            String databaseId,
+            Connect connect,
+            @Nullable String persistenceDirectory,
+            Experimental experimental,
+            Map<String, ?> systemParameters) {
         this.experimental = experimental;
+        this.systemParameters = Collections.unmodifiableMap(new TreeMap<>(systemParameters));
         this.databaseId = databaseId;
         this.connect = connect;
         this.persistenceDirectory = persistenceDirectory;
@@ -50,27 +57,54 @@ public final class DittoConfig {
         return experimental;
     }
 
+    /** The system parameters that are set when the database is opened, by the names that were given. Unmodifiable. */
+    public Map<String, @Nullable Object> getSystemParameters() {
+        return systemParameters;
+    }
+
+    /** A copy with other system parameters; see {@link Builder#systemParameters}. */
+    public DittoConfig withSystemParameters(Map<String, ?> other) {
+        return new DittoConfig(
+                databaseId,
+                connect,
+                persistenceDirectory,
+                experimental,
+                Objects.requireNonNull(other, "systemParameters"));
+    }
+
     /** A copy with another database id. */
     public DittoConfig withDatabaseId(String other) {
         return new DittoConfig(
-                Objects.requireNonNull(other, "databaseId"), connect, persistenceDirectory, experimental);
+                Objects.requireNonNull(other, "databaseId"),
+                connect,
+                persistenceDirectory,
+                experimental,
+                systemParameters);
     }
 
     /** A copy that connects in another way. */
     public DittoConfig withConnect(Connect other) {
         return new DittoConfig(
-                databaseId, Objects.requireNonNull(other, "connect"), persistenceDirectory, experimental);
+                databaseId,
+                Objects.requireNonNull(other, "connect"),
+                persistenceDirectory,
+                experimental,
+                systemParameters);
     }
 
     /** A copy for another directory; null: the default. */
     public DittoConfig withPersistenceDirectory(@Nullable String path) {
-        return new DittoConfig(databaseId, connect, path, experimental);
+        return new DittoConfig(databaseId, connect, path, experimental, systemParameters);
     }
 
     /** A copy with other experimental settings. */
     public DittoConfig withExperimental(Experimental other) {
         return new DittoConfig(
-                databaseId, connect, persistenceDirectory, Objects.requireNonNull(other, "experimental"));
+                databaseId,
+                connect,
+                persistenceDirectory,
+                Objects.requireNonNull(other, "experimental"),
+                systemParameters);
     }
 
     /** The same without the secrets. */
@@ -86,18 +120,20 @@ public final class DittoConfig {
                 && databaseId.equals(that.databaseId)
                 && connect.equals(that.connect)
                 && Objects.equals(persistenceDirectory, that.persistenceDirectory)
-                && experimental.equals(that.experimental);
+                && experimental.equals(that.experimental)
+                && systemParameters.equals(that.systemParameters);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(databaseId, connect, persistenceDirectory, experimental);
+        return Objects.hash(databaseId, connect, persistenceDirectory, experimental, systemParameters);
     }
 
     @Override
     public String toString() {
         return "DittoConfig[databaseId=" + databaseId + ", connect=" + connect + ", persistenceDirectory="
-                + persistenceDirectory + ", experimental=" + experimental.getSettings() + "]";
+                + persistenceDirectory + ", experimental=" + experimental.getSettings() + ", systemParameters="
+                + systemParameters + "]";
     }
 
     /** Whom this peer trusts and meets. */
@@ -187,6 +223,7 @@ public final class DittoConfig {
         private Connect connect = new Connect.SmallPeersOnly(null);
         private @Nullable String persistenceDirectory;
         private Experimental experimental = new Experimental(Map.of());
+        private Map<String, @Nullable Object> systemParameters = new TreeMap<>();
 
         /** @param databaseId what all peers that sync with each other have in common: 1 to 64 letters, digits, {@code _} and {@code -} */
         public Builder(String databaseId) {
@@ -227,6 +264,23 @@ public final class DittoConfig {
         }
 
         /**
+         * Replaces the system parameters that are set when the database is opened. They apply before anything starts, so they also reach the
+         * parameters that {@code ALTER SYSTEM} cannot change. They win over environment variables, and are not stored.
+         *
+         * @param values plain values by parameter name, in any case. An unknown name or an invalid value fails {@link DittoFactory#create}
+         */
+        public Builder systemParameters(Map<String, ?> values) {
+            this.systemParameters = new TreeMap<>(Objects.requireNonNull(values, "systemParameters"));
+            return this;
+        }
+
+        /** Adds one of the {@link #systemParameters}. */
+        public Builder systemParameter(String name, @Nullable Object value) {
+            systemParameters.put(Objects.requireNonNull(name, "name"), value);
+            return this;
+        }
+
+        /**
          * Where the data is kept. The directory is created when absent, and one process at a time can open it.
          *
          * @param path a relative one is meant below {@link Ditto#DEFAULT_ROOT_DIRECTORY}; null, the default: {@code ditto-<database id>} there
@@ -248,7 +302,7 @@ public final class DittoConfig {
 
         /** What was collected so far; whether it can be opened is found out by {@link DittoFactory#create}. */
         public DittoConfig build() {
-            return new DittoConfig(databaseId, connect, persistenceDirectory, experimental);
+            return new DittoConfig(databaseId, connect, persistenceDirectory, experimental, systemParameters);
         }
     }
 }

@@ -47,6 +47,11 @@ public final class DittoConnection {
         return peer2;
     }
 
+    /** Always null: no transport of this version measures distances. */
+    public @Nullable Double getApproximateDistanceInMeters() {
+        return null;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DittoConnection that && getId().equals(that.getId());

@@ -1,14 +1,22 @@
 package io.ibid;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.SharedKey;
 import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Opens databases. */
+/** Opens and deletes databases. */
 public final class DittoFactory {
 
     private DittoFactory() {}
@@ -19,13 +27,55 @@ public final class DittoFactory {
      *
      * @return open until it is closed, whether or not anybody keeps it
      * @throws DittoException {@code store/persistence-directory-locked} when another process or instance has it open, {@code store/format},
-     *     {@code store/corrupt} or {@code store/backend} naming the directory, {@code validation/invalid} for a bad database id, server URL or private key
+     *     {@code store/corrupt} or {@code store/backend} naming the directory, {@code validation/invalid} for a bad database id, server URL, private key
+     *     or system parameter
      */
     public static Ditto create(DittoConfig config) {
+        return new Ditto(config);
+    }
+
+    /**
+     * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its attachments, logs, logins
+     * and device key. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
+     * Does nothing if there is no such database. If a crash interrupts the deletion, the next open or deletion completes it.
+     *
+     * @throws DittoException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} if the directory holds
+     *     another database or cannot be changed, {@code store/format} if it holds a store of another format
+     */
+    public static void deleteStore(DittoConfig config) {
         Objects.requireNonNull(config, "config");
-        Ditto ditto = new Ditto(config, open(config));
-        TransportSettings.warnOfInert(config.getExperimental());
-        return ditto;
+        try {
+            DatabaseOptions options = options(config);
+            DatabaseDeletion.delete(Objects.requireNonNull(options.directory()), options.databaseId());
+        } catch (IbidException e) {
+            throw DittoException.of(e);
+        }
+    }
+
+    /** {@link #deleteStore(DittoConfig)} in the default directory. */
+    public static void deleteStore(String databaseId) {
+        deleteStore(new DittoConfig.Builder(databaseId).build());
+    }
+
+    /** {@link #deleteStore(DittoConfig)} in this directory; null means the default. */
+    public static void deleteStore(String databaseId, @Nullable String persistenceDirectory) {
+        deleteStore(new DittoConfig.Builder(databaseId)
+                .persistenceDirectory(persistenceDirectory)
+                .build());
+    }
+
+    /** {@link #deleteStore(DittoConfig)} in this directory; null means the default. */
+    public static void deleteStore(String databaseId, @Nullable File persistenceDirectory) {
+        deleteStore(new DittoConfig.Builder(databaseId)
+                .persistenceDirectory(persistenceDirectory)
+                .build());
+    }
+
+    /** {@link #deleteStore(DittoConfig)} in this directory; null means the default. */
+    public static void deleteStore(String databaseId, @Nullable Path persistenceDirectory) {
+        deleteStore(new DittoConfig.Builder(databaseId)
+                .persistenceDirectory(persistenceDirectory)
+                .build());
     }
 
     static OpenDatabase open(DittoConfig config) {
@@ -37,18 +87,37 @@ public final class DittoFactory {
                     config.getConnect() instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key != null
                             ? SharedKey.parse(key)
                             : null;
-            DatabaseOptions named = DatabaseOptions.peer(null, config.getDatabaseId());
-            File given = config.getPersistenceDirectory();
-            File directory = given == null ? new File("ditto-" + named.databaseId()) : given;
-            if (!directory.isAbsolute()) {
-                directory = new File(Ditto.DEFAULT_ROOT_DIRECTORY, directory.getPath());
-            }
+            Value.Struct parameters = systemParameters(config);
+            List<String> warnings = Parameters.warnings(parameters);
             DittoLogger.opening();
-            return OpenDatabase.open(
-                    DatabaseOptions.peer(directory.toPath().toAbsolutePath().normalize(), named.databaseId())
-                            .sharing(sharedKey));
+            warnings.forEach(warning -> SdkLog.LOG.warn("System parameters of the configuration: {}", warning));
+            return OpenDatabase.open(options(config).sharing(sharedKey).withParameters(parameters));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
+    }
+
+    private static Value.Struct systemParameters(DittoConfig config) {
+        Value.Struct.Builder values = Value.Struct.builder();
+        config.getSystemParameters().forEach((name, value) -> {
+            try {
+                values.put(name, PlainValues.valueOf(value));
+            } catch (IbidException e) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION, "The system parameter " + name + " cannot be set: " + e.getMessage(), e);
+            }
+        });
+        return values.build();
+    }
+
+    /** The options of a peer with the configuration's database id and absolute directory. */
+    private static DatabaseOptions options(DittoConfig config) {
+        String databaseId = DatabaseOptions.peer(null, config.getDatabaseId()).databaseId();
+        File given = config.getPersistenceDirectory();
+        File directory = given == null ? new File("ditto-" + databaseId) : given;
+        if (!directory.isAbsolute()) {
+            directory = new File(Ditto.DEFAULT_ROOT_DIRECTORY, directory.getPath());
+        }
+        return DatabaseOptions.peer(directory.toPath().toAbsolutePath().normalize(), databaseId);
     }
 }

@@ -16,8 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a statement gave. Its items read their content only when asked for it. After {@link #close()} the items are gone; the ids and
- * values that were taken out stay.
+ * The result of a statement. It holds only heap memory, so it stays readable on any thread, also after its listener has returned and after
+ * the database was closed. Its items decode their content on demand.
+ *
+ * <p>The SDK never closes a result, and the application need not. After {@link #close()} the items are gone; the ids and values that were
+ * taken out stay.
  */
 public final class DittoQueryResult implements AutoCloseable {
     private final List<DittoQueryResultItem> items;
@@ -64,7 +67,7 @@ public final class DittoQueryResult implements AutoCloseable {
      */
     public List<? extends DittoQueryResultItem> getItems() {
         if (closed) {
-            throw new DittoClosedException("This result is closed");
+            throw new DittoClosedException("This result is closed: the application has called close() on it");
         }
         return items;
     }

@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Makes something of a result, which is closed when it returns. */
+/** Turns a result into another value. It may keep the result and its items. */
 @FunctionalInterface
 public interface DittoQueryResultHandler<R> {
     R onResult(DittoQueryResult result) throws Exception;

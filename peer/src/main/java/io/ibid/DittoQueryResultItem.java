@@ -47,7 +47,8 @@ public final class DittoQueryResultItem implements Closeable {
     ResultRow row() {
         ResultRow open = row;
         if (open == null) {
-            throw new DittoClosedException("This item is closed");
+            throw new DittoClosedException(
+                    "This item is closed: the application has called close() on it or on its result. Read it before, or leave close() out");
         }
         return open;
     }

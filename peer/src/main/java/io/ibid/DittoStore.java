@@ -47,18 +47,17 @@ public final class DittoStore implements DittoQueryExecuting {
     /** {@link #executeRaw(String, Map)} for those who need no result; complete when what it wrote is durable and visible. */
     @SuppressWarnings("NullAway") // Void has no other value
     public CompletionStage<Void> execute(String query, @Nullable Map<String, ?> arguments) {
-        return statements.submit(query, arguments, result -> {
-            result.close();
-            return null;
-        });
+        return statements.submit(query, arguments, result -> null);
     }
 
     /**
      * Runs a statement and drops its result.
      *
-     * @param arguments a record or bean, whose properties are the values by their names; what has none fails with {@code query/arguments-invalid}
+     * @param arguments a record or bean, whose properties are the values by their names; what has none fails with {@code query/arguments-invalid}.
+     *     Null means no arguments
      */
-    public CompletionStage<Void> execute(String query, Object arguments) {
+    // Kotlin prefers the overload with a nullable Map only if this parameter is nullable too.
+    public CompletionStage<Void> execute(String query, @Nullable Object arguments) {
         return StoreStatements.withArguments(arguments, values -> execute(query, values));
     }
 
@@ -74,10 +73,10 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement and completes with what the handler makes of its result, which is closed then.
+     * Runs a statement and completes with what the handler makes of its result.
      *
      * @param arguments as {@link #executeRaw(String, Map)} takes them
-     * @param handler called once, on a thread of the SDK; neither the result nor its items may be kept, values that were taken out may
+     * @param handler called once, on a thread of the SDK; it may keep the result and its items
      * @return fails as {@link #executeRaw(String, Map)} does, or with what the handler throws
      */
     public <R> CompletionStage<R> execute(
@@ -101,7 +100,7 @@ public final class DittoStore implements DittoQueryExecuting {
      * @param query DQL, with {@code :name} in place of values
      * @param arguments the values by their names without the colon: null, texts, numbers, booleans, {@code byte[]}, lists, maps with texts as keys, attachments,
      *     their tokens and values of {@link DittoCborSerializable}. Null, like an empty map: none
-     * @return what it gave; whoever gets it closes it. The stage fails with a {@link DittoException.StoreException}: {@code query/invalid} with line and column,
+     * @return the result. The stage fails with a {@link DittoException.StoreException}: {@code query/invalid} with line and column,
      *     {@code query/parameter} for an argument that is missing, {@code query/arguments-invalid} for one that cannot be a value, {@code store/closed}
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
@@ -109,11 +108,11 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement; who gets the result closes it.
+     * Runs a statement.
      *
      * @param arguments as {@link #execute(String, Object)} takes them
      */
-    public CompletionStage<DittoQueryResult> executeRaw(String query, Object arguments) {
+    public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Object arguments) {
         return StoreStatements.withArguments(arguments, values -> executeRaw(query, values));
     }
 
@@ -201,7 +200,7 @@ public final class DittoStore implements DittoQueryExecuting {
 
     /**
      * {@link #registerObserver(String, Map, DittoChangeListener)}, but after a call the next one waits until the listener asks for it, on any
-     * thread; if it never does, that was the last one. The listener closes the results.
+     * thread; if it never does, that was the last one.
      */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithNextSignal listener)
@@ -263,7 +262,7 @@ public final class DittoStore implements DittoQueryExecuting {
      * The results of a query as a reactive stream: what the function makes of each. Every subscriber has an observer of its own and is
      * given the newest result when it has asked for one; a query that cannot be observed is an error of the stream.
      *
-     * @param transform must not give null, nor keep the result, which is closed when it returns
+     * @param transform must not return null
      */
     public <R> Flow.Publisher<R> observe(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> transform) {

@@ -51,15 +51,11 @@ public final class DittoTransaction implements DittoQueryExecuting {
         return execute(query, (Map<String, ?>) arguments, handler);
     }
 
-    /** Runs a statement and completes with what the handler makes of its result, which is closed then. */
+    /** Runs a statement and completes with what the handler makes of its result. */
     public <R> CompletionStage<R> execute(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
         Objects.requireNonNull(handler, "handler");
-        return turn.execute(query, arguments, result -> {
-            try (result) {
-                return handler.onResult(result);
-            }
-        });
+        return turn.execute(query, arguments, handler::onResult);
     }
 
     /** {@link #executeRaw(String, Map)}. */
@@ -74,7 +70,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement; who gets the result closes it. Its commit id is null until the transaction has committed.
+     * Runs a statement. The commit id of its result is null until the transaction has committed.
      *
      * <p>The stage fails with {@code store/transaction-read-only} for a mutation in a transaction that only reads, with {@code
      * store/transaction-timeout} when the transaction has executed nothing for too long, with {@code query/execution} after its end.

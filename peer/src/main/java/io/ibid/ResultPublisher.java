@@ -73,11 +73,8 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
 
         private void start() {
             try {
-                DittoStoreObserver registered = observers.register(query, arguments, (execution, signal) -> {
-                    try (DittoQueryResult result = DittoQueryResult.of(execution)) {
-                        deliver(result, signal);
-                    }
-                });
+                DittoStoreObserver registered = observers.register(
+                        query, arguments, (execution, signal) -> deliver(DittoQueryResult.of(execution), signal));
                 boolean cancelled;
                 synchronized (this) {
                     observer = registered;

@@ -29,9 +29,7 @@ final class StoreObservers {
             throws DittoException {
         Objects.requireNonNull(listener, "listener");
         return register(query, arguments, (execution, next) -> {
-            try (DittoQueryResult result = DittoQueryResult.of(execution)) {
-                listener.onChange(result);
-            }
+            listener.onChange(DittoQueryResult.of(execution));
             next.run();
         });
     }
@@ -53,9 +51,8 @@ final class StoreObservers {
         }
         Differ differ = new Differ();
         return register(query, arguments, (execution, next) -> {
-            try (DittoQueryResult result = DittoQueryResult.of(execution)) {
-                listener.onChange(result, new DittoDiff(differ.difference(result.rows())));
-            }
+            DittoQueryResult result = DittoQueryResult.of(execution);
+            listener.onChange(result, new DittoDiff(differ.difference(result.rows())));
             next.run();
         });
     }

@@ -56,15 +56,11 @@ final class StoreStatements {
         return stages.beside(database.isPartOfTransaction() ? () -> database.asPartOfTransaction(work) : work);
     }
 
-    /** Completes with what the handler makes of the result, which is closed then. */
+    /** Completes with what the handler makes of the result. */
     <R> CompletionStage<R> handle(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
         Objects.requireNonNull(handler, "handler");
-        return submit(query, arguments, result -> {
-            try (result) {
-                return handler.onResult(result);
-            }
-        });
+        return submit(query, arguments, handler::onResult);
     }
 
     /** The values that concurrent writes have left in one field. */
@@ -133,8 +129,10 @@ final class StoreStatements {
 
     /** Gives the statement the properties of a record or bean as arguments. */
     static <R> CompletionStage<R> withArguments(
-            Object arguments, Function<DittoCborSerializable.Dictionary, CompletionStage<R>> statement) {
-        Objects.requireNonNull(arguments, "arguments");
+            @Nullable Object arguments, Function<Map<String, ?>, CompletionStage<R>> statement) {
+        if (arguments == null) {
+            return statement.apply(Map.of());
+        }
         try {
             if (DittoCborSerializable.from(arguments) instanceof DittoCborSerializable.Dictionary values) {
                 return statement.apply(values);

@@ -22,6 +22,16 @@ abstract class StrictAccessors extends OptionalAccessors {
         return require(asBooleanOrNull(), "boolean");
     }
 
+    /** {@link #asString} under its name in the previews of version 5. */
+    public String getString() throws DittoException {
+        return asString();
+    }
+
+    /** {@link #asBoolean} under its name in the previews of version 5. */
+    public boolean getBoolean() throws DittoException {
+        return asBoolean();
+    }
+
     /** An integer from -128 to 127. */
     public byte asByte() throws DittoException {
         return require(asByteOrNull(), "8-bit integer");

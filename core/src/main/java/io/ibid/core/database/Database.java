@@ -207,6 +207,7 @@ public final class Database implements Writer {
         sync.tombstones().keepFor(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
         sync.show(InitialSync.of(values));
+        presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
         sync.tellMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
         ReadSettings reading = settings().reading();
         if (!reading.equals(observed)) {

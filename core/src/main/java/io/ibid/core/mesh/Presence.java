@@ -47,6 +47,7 @@ public final class Presence {
     private Runnable listener = () -> {};
     private @Nullable PeerDescription description;
     private @Nullable SignedRecord told;
+    private boolean isMultihop = true;
     private long epoch;
     private long toldAtMs;
     private boolean isTellingPlanned;
@@ -90,6 +91,16 @@ public final class Presence {
     public void introduce(PeerDescription self) {
         description = self;
         changed();
+    }
+
+    /** Without multihop, this peer relays no records of other peers, and its graph shows only its direct neighbours. */
+    public void setMultihop(boolean multihop) {
+        if (multihop != isMultihop) {
+            isMultihop = multihop;
+            roster.forEach(signed -> news.put(signed.record().owner(), null));
+            planNews();
+            look();
+        }
     }
 
     /** What this peer's application tells others; empty when it tells nothing. */
@@ -234,10 +245,11 @@ public final class Presence {
         }
         List<Connection> connections = new ArrayList<>(links.size());
         links.forEach((peer, transport) -> connections.add(new Connection(peer, transport)));
-        graph = roster.look(hasServer, connections, clock.monotonicMs(), back -> {
+        PresenceGraph whole = roster.look(hasServer, connections, clock.monotonicMs(), back -> {
             news.putIfAbsent(back, null);
             planNews();
         });
+        graph = isMultihop ? whole : whole.neighboursOf(own);
         planForgetting();
         listener.run();
     }
@@ -281,16 +293,21 @@ public final class Presence {
     }
 
     private @Nullable SignedRecord record(PeerKey owner) {
-        return owner.equals(own) ? told : roster.signed(owner);
+        if (owner.equals(own)) {
+            return told;
+        }
+        return isMultihop ? roster.signed(owner) : null;
     }
 
-    /** All records that are here, ours among them. */
+    /** The records that neighbours may have from this peer, its own among them. */
     List<SignedRecord> records() {
         List<SignedRecord> records = new ArrayList<>();
         if (told != null) {
             records.add(told);
         }
-        roster.forEach(records::add);
+        if (isMultihop) {
+            roster.forEach(records::add);
+        }
         return records;
     }
 }

@@ -2,6 +2,8 @@ package io.ibid.core.mesh;
 
 import io.ibid.core.env.PeerKey;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,5 +31,22 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
         public Member {
             connections = List.copyOf(connections);
         }
+    }
+
+    /** The part of this graph that consists of the peer {@code own}, whose graph it is, and its direct neighbours. */
+    PresenceGraph neighboursOf(PeerKey own) {
+        SortedSet<PeerKey> shown = new TreeSet<>(List.of(own));
+        connections.forEach(connection -> shown.add(connection.peer()));
+        List<Member> neighbours = others.stream()
+                .filter(member -> shown.contains(member.key()))
+                .map(member -> new Member(
+                        member.key(),
+                        member.description(),
+                        member.hasServer(),
+                        member.connections().stream()
+                                .filter(connection -> shown.contains(connection.peer()))
+                                .toList()))
+                .toList();
+        return new PresenceGraph(hasServer, connections, neighbours);
     }
 }

@@ -104,7 +104,7 @@ public final class Catalogue {
     public static final Parameter<String> STALE_PEER_POLICY =
             added("stale_peer_policy", Choice.of("QUARANTINE", "RESURRECT"), Value.of("QUARANTINE"), AT_ONCE);
     public static final Parameter<Boolean> ENABLE_ATTACHMENT_PERMISSION_CHECKS =
-            flag("enable_attachment_permission_checks", false, NONE);
+            flag("enable_attachment_permission_checks", false, AT_ONCE);
     public static final Parameter<Boolean> PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED =
             flag("peer_certificate_revocation_check_enabled", true, NONE);
     public static final Parameter<Long> SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS =
@@ -118,13 +118,13 @@ public final class Catalogue {
             whole("remote_query_response_size_limit_bytes", 1024, 10_485_760, AT_ONCE);
     public static final Parameter<Long> MESH_CHOOSER_MAX_WLAN_CONNECTIONS =
             whole("mesh_chooser_max_wlan_connections", 0, 6, NONE);
+    public static final Parameter<Boolean> PRESENCE_USE_MULTIHOP = flag("presence_use_multihop", true, AT_ONCE);
 
     static {
         // Parts of the original that Ibid does not have; programs set these, and they must not fail for it.
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
         whole("mesh_chooser_max_active_ble_clients", 0, 4, NONE);
         flag("mesh_chooser_avoid_redundant_bluetooth", false, NONE);
-        flag("presence_use_multihop", true, NONE);
         added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), NONE);
         added("transports_discovered_peers", Any.ARRAY, Value.Array.EMPTY, NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);

@@ -9,6 +9,7 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,15 +25,21 @@ public final class Parameters implements Settings {
     private final ParameterValues initial;
     private final AtomicReference<ParameterValues> current;
 
+    /** The parameters of a database whose configuration sets none. */
+    public Parameters(boolean server, Map<String, String> environment) {
+        this(server, environment, Value.Struct.EMPTY);
+    }
+
     /**
      * The parameters at the start of a database.
      *
      * @param server whether the standard values of a server count
      * @param environment the environment's variables; those named {@code DITTO_} and a parameter in capitals are read, as JSON where they
      *     are JSON, else as text
-     * @throws IbidException {@code validation/invalid} naming the variable, when its value is none for the parameter
+     * @param configured values by parameter name, in any case; they win over the environment
+     * @throws IbidException {@code validation/invalid} naming the variable or parameter, for an unknown name or an invalid value
      */
-    public Parameters(boolean server, Map<String, String> environment) {
+    public Parameters(boolean server, Map<String, String> environment, Value.Struct configured) {
         this.server = server;
         TreeMap<String, Value> values = new TreeMap<>();
         for (Parameter<?> parameter : Catalogue.all()) {
@@ -43,8 +50,41 @@ public final class Parameters implements Settings {
                             ? fromEnvironment(parameter, text)
                             : server ? parameter.serverStandard() : parameter.standard());
         }
+        values.putAll(fromConfiguration(configured));
         initial = new ParameterValues(values);
         current = new AtomicReference<>(initial);
+    }
+
+    private static Map<String, Value> fromConfiguration(Value.Struct configured) {
+        TreeMap<String, Value> values = new TreeMap<>();
+        try {
+            for (int i = 0; i < configured.size(); i++) {
+                String name = configured.name(i).toLowerCase(Locale.ROOT);
+                if (values.put(name, known(name).domain().accept(name, configured.value(i))) != null) {
+                    throw new IbidException(ErrorCode.VALIDATION, name + " is set twice, in different cases");
+                }
+            }
+        } catch (IbidException refused) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "The system parameters of the configuration cannot be used: " + refused.getMessage(),
+                    refused);
+        }
+        return values;
+    }
+
+    /** The warnings that ALTER SYSTEM would give for these values; throws what the constructor throws for them. */
+    public static List<String> warnings(Value.Struct configured) {
+        return fromConfiguration(configured).entrySet().stream()
+                .map(entry -> warning(known(entry.getKey()), entry.getValue()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static @Nullable String warning(Parameter<?> parameter, Value accepted) {
+        return parameter.effect() == Effect.NONE
+                ? parameter.name() + " has no effect in this version"
+                : parameter.domain().warning(accepted);
     }
 
     private static Value fromEnvironment(Parameter<?> parameter, String text) {
@@ -80,9 +120,9 @@ public final class Parameters implements Settings {
                 new Setting(
                         name,
                         current().shown(name),
-                        name + " is read at the start only: set the environment variable " + parameter.variable());
-            case AT_ONCE -> changed(parameter, accepted, parameter.domain().warning(accepted));
-            case NONE -> changed(parameter, accepted, name + " has no effect in this version");
+                        name + " is read at the start only: set the environment variable " + parameter.variable()
+                                + ", or systemParameters in the DittoConfig");
+            case AT_ONCE, NONE -> changed(parameter, accepted, warning(parameter, accepted));
         };
     }
 

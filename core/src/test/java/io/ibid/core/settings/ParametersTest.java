@@ -153,17 +153,19 @@ class ParametersTest {
         assertThat(setting.value()).isEqualTo(Value.of(5_242_880));
         assertThat(setting.warning())
                 .isEqualTo("document_size_hard_limit_bytes is read at the start only: set the environment variable"
-                        + " DITTO_DOCUMENT_SIZE_HARD_LIMIT_BYTES");
+                        + " DITTO_DOCUMENT_SIZE_HARD_LIMIT_BYTES, or systemParameters in the DittoConfig");
         assertThat(parameters.current().get(Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES))
                 .isEqualTo(5_242_880);
     }
 
     @Test
     void what_has_no_effect_is_kept_and_warns() {
-        Setting setting = parameters.set("presence_use_multihop", Value.FALSE);
+        Setting setting = parameters.set("peer_certificate_revocation_check_enabled", Value.FALSE);
         assertThat(setting.value()).isEqualTo(Value.FALSE);
-        assertThat(setting.warning()).isEqualTo("presence_use_multihop has no effect in this version");
-        assertThat(parameters.show("presence_use_multihop").value()).isEqualTo(Value.FALSE);
+        assertThat(setting.warning())
+                .isEqualTo("peer_certificate_revocation_check_enabled has no effect in this version");
+        assertThat(parameters.show("peer_certificate_revocation_check_enabled").value())
+                .isEqualTo(Value.FALSE);
     }
 
     @Test

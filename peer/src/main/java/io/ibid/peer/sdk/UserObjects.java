@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
@@ -17,6 +19,8 @@ import com.fasterxml.jackson.databind.type.MapType;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +39,36 @@ public final class UserObjects {
                 .enable(DeserializationFeature.USE_LONG_FOR_INTS)
                 .enable(SerializationFeature.FAIL_ON_SELF_REFERENCES)
                 .addModule(new SimpleModule().setSerializerModifier(new OwnClasses()))
+                .addModules(kotlinSupport())
                 .build();
+    }
+
+    /**
+     * The Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin module is not enough: it changes
+     * the names of stored fields, which must not happen because some framework has brought it along.
+     */
+    private static List<Module> kotlinSupport() {
+        try {
+            return List.of(Class.forName("io.ibid.kotlin.DataClassModule")
+                    .asSubclass(Module.class)
+                    .getConstructor()
+                    .newInstance());
+        } catch (ClassNotFoundException absent) {
+            return List.of();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("ibid-kotlin is present but cannot be loaded", e);
+        }
+    }
+
+    /** The remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all other failures. */
+    private static String kotlinRemedy(IllegalArgumentException e) {
+        boolean isKotlinClass = e.getCause() instanceof InvalidDefinitionException invalid
+                && invalid.getType() != null
+                && Arrays.stream(invalid.getType().getRawClass().getAnnotations())
+                        .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
+        return isKotlinClass && kotlinSupport().isEmpty()
+                ? "; Kotlin classes need the dependency io.ibid:ibid-kotlin"
+                : "";
     }
 
     /** Lets values, tokens and numbers of the API be what they are, wherever an object of the application holds them. */
@@ -101,7 +134,8 @@ public final class UserObjects {
         try {
             return Mapper.INSTANCE.convertValue(plain, type);
         } catch (IllegalArgumentException e) {
-            throw new IbidException(ErrorCode.VALIDATION, "this is no " + type.getSimpleName() + ": " + reason(e), e);
+            throw new IbidException(
+                    ErrorCode.VALIDATION, "this is no " + type.getSimpleName() + ": " + reason(e) + kotlinRemedy(e), e);
         }
     }
 

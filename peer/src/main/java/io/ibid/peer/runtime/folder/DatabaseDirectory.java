@@ -50,6 +50,7 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             DirectoryLock lock = DirectoryLock.acquire(path);
             releases.push(lock::close);
+            DatabaseDeletion.completeIfBegun(path);
             FormatMarker.check(path, options.databaseId());
             this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
             FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));

@@ -11,6 +11,7 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.transport.SharedKey;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param workers threads for statements of virtual threads, units of partners and other blocking work
  * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this machine only
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
+ * @param parameters system parameters by name, which win over the environment
  */
 public record DatabaseOptions(
         @Nullable Path directory,
@@ -39,7 +41,8 @@ public record DatabaseOptions(
         boolean server,
         int workers,
         @Nullable SharedKey sharedKey,
-        Map<String, String> environment) {
+        Map<String, String> environment,
+        Value.Struct parameters) {
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Pattern UUID = Pattern.compile("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}");
@@ -57,7 +60,7 @@ public record DatabaseOptions(
         }
     }
 
-    /** Without a shared key. */
+    /** Without a shared key and without configured parameters. */
     public DatabaseOptions(
             @Nullable Path directory,
             String databaseId,
@@ -65,7 +68,7 @@ public record DatabaseOptions(
             boolean server,
             int workers,
             Map<String, String> environment) {
-        this(directory, databaseId, profile, server, workers, null, environment);
+        this(directory, databaseId, profile, server, workers, null, environment, Value.Struct.EMPTY);
     }
 
     /** A peer of an app or a command: the small profile. */
@@ -80,18 +83,23 @@ public record DatabaseOptions(
 
     /** The same with other variables than those of the process. */
     public DatabaseOptions under(Map<String, String> variables) {
-        return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, variables);
+        return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, variables, parameters);
     }
 
     /** The same for a group of peers that know each other by a key. */
     public DatabaseOptions sharing(@Nullable SharedKey key) {
-        return new DatabaseOptions(directory, databaseId, profile, server, workers, key, environment);
+        return new DatabaseOptions(directory, databaseId, profile, server, workers, key, environment, parameters);
+    }
+
+    /** The same with these system parameters. */
+    public DatabaseOptions withParameters(Value.Struct values) {
+        return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, environment, values);
     }
 
     /** What the core is opened with. */
     public DatabaseConfig config(StoreIdentity identity) {
-        Parameters parameters = new Parameters(server, environment);
-        ParameterValues values = parameters.current();
+        Parameters initial = new Parameters(server, environment, parameters);
+        ParameterValues values = initial.current();
         SyncConfig standard = SyncConfig.of(identity.databaseId(), PeerKey.of(identity.devicePublicKey()), server);
         SyncConfig sync = new SyncConfig(
                 standard.databaseId(),
@@ -105,6 +113,6 @@ public record DatabaseOptions(
                 values.get(Catalogue.STAGING_BYTES_MAX),
                 values.get(Catalogue.UNIT_BYTES_MAX),
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
-        return new DatabaseConfig(identity, Ablation.NONE, parameters, sync, Access.ALL);
+        return new DatabaseConfig(identity, Ablation.NONE, initial, sync, Access.ALL);
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
@@ -95,6 +96,19 @@ final class DirectoryLock implements AutoCloseable {
             return content.getChannel().tryLock(LOCKED_BYTE, 1, false);
         } catch (OverlappingFileLockException e) { // a copy of this class in another class loader has it
             return null;
+        }
+    }
+
+    /**
+     * Releases the lock and deletes its file. POSIX deletes it while it is still locked, so that no new owner loses its file. Windows deletes
+     * only closed files, and therefore never that of a new owner. A file that stays keeps nobody out.
+     */
+    void closeAndDelete() {
+        File file = directory.resolve(FILE).toFile();
+        boolean isDeleted = file.delete();
+        close();
+        if (!isDeleted) {
+            boolean unused = file.delete();
         }
     }
 

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 final class FormatMarker {
     private static final String FILE = "ibid_format";
     private static final String VERSION = "ibid directory 1";
+    /** The whole content while a {@link DatabaseDeletion} is in progress. Older releases refuse it as an unknown format. */
+    private static final String DELETING = "ibid directory, partly deleted\n";
 
     private FormatMarker() {}
 
@@ -43,8 +45,40 @@ final class FormatMarker {
                         directory + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
             }
         } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ": " + e.getMessage(), e);
+            throw unreadable(file, e);
         }
+    }
+
+    /** Whether the directory has a marker or a store. */
+    static boolean hasDatabase(Path directory) {
+        return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve("ditto_store"));
+    }
+
+    static boolean isDeleting(Path directory) {
+        Path file = directory.resolve(FILE);
+        try {
+            return Files.exists(file)
+                    && Files.readString(file, StandardCharsets.UTF_8).equals(DELETING);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    static void markDeleting(Path directory) {
+        Path file = directory.resolve(FILE);
+        try {
+            DurableFile.write(file, DELETING.getBytes(StandardCharsets.UTF_8), false);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    static void remove(Path directory) throws IOException {
+        Files.delete(directory.resolve(FILE));
+    }
+
+    private static IbidException unreadable(Path file, IOException cause) {
+        return new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ": " + cause.getMessage(), cause);
     }
 
     private static void create(Path directory, Path file, String databaseId) throws IOException {
