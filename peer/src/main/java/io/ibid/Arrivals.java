@@ -57,7 +57,7 @@ final class Arrivals {
     }
 
     private boolean has(long commitId, Predicate<Value.Struct> isMeant) {
-        return database.partners().stream()
+        return database.sync().remotePeers().stream()
                 .filter(isMeant)
                 .anyMatch(partner ->
                         partner.get("last_commit_acked") instanceof Value.Int(long commit) && commit >= commitId);

@@ -47,9 +47,9 @@ public final class DittoAuthenticator {
         this.ditto = ditto;
         this.watch = new LoginWatch(
                 "ibid-" + database.databaseId() + "-login",
-                () -> database.logins().current(server),
+                () -> database.sync().logins().current(server),
                 this::expires);
-        database.logins().whenRefused(watch::look);
+        database.sync().logins().whenRefused(watch::look);
     }
 
     /** Logs in when that is needed. */
@@ -208,7 +208,7 @@ public final class DittoAuthenticator {
 
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
         try {
-            Logins.Login login = database.logins().login(server, provider.rawValue(), token);
+            Logins.Login login = database.sync().logins().login(server, provider.rawValue(), token);
             watch.look();
             return new LoginResult(login.clientInfo(), null);
         } catch (IbidException e) {
@@ -281,7 +281,7 @@ public final class DittoAuthenticator {
     public void logout(@Nullable LogoutCleanup cleanup) {
         Ditto instance = ditto.get();
         instance.getSync().stop();
-        database.logins().forget(server);
+        database.sync().logins().forget(server);
         if (cleanup != null) {
             try {
                 cleanup.onLogout(instance);
@@ -293,7 +293,7 @@ public final class DittoAuthenticator {
 
     /** Whether somebody is logged in now, also by a login of an earlier process. */
     public DittoAuthenticationStatus getStatus() {
-        Logins.Login login = database.logins().current(server);
+        Logins.Login login = database.sync().logins().current(server);
         return login == null ? NOBODY : new DittoAuthenticationStatus(true, login.userId());
     }
 

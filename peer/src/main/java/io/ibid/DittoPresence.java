@@ -147,14 +147,15 @@ public final class DittoPresence {
     public void setConnectionRequestHandler(@Nullable ConnectionRequestHandler handler) {
         Closed.require(database);
         this.handler = handler;
-        database.askBeforeConnecting(
-                handler == null
-                        ? null
-                        : (key, transport, told, answer) -> {
-                            DittoConnectionRequest request =
-                                    new DittoConnectionRequest(key, DittoConnectionType.of(transport), told);
-                            stages.callback(() -> answer(handler, request, answer));
-                        });
+        database.sync()
+                .askBeforeConnecting(
+                        handler == null
+                                ? null
+                                : (key, transport, told, answer) -> {
+                                    DittoConnectionRequest request =
+                                            new DittoConnectionRequest(key, DittoConnectionType.of(transport), told);
+                                    stages.callback(() -> answer(handler, request, answer));
+                                });
     }
 
     private static void answer(

@@ -88,7 +88,7 @@ public final class DittoSync {
 
     /** Whether it was started and not stopped since. */
     public boolean isActive() {
-        return database.isSyncActive();
+        return database.sync().isActive();
     }
 
     /**

@@ -37,7 +37,7 @@ final class Transports {
         this.connect = connect;
         this.conditions = conditions;
         if (connect instanceof DittoConfig.Connect.Server) {
-            database.expectRemotePeer(true);
+            database.sync().expectRemotePeer(true);
         }
     }
 
@@ -48,7 +48,7 @@ final class Transports {
         if (hasServer
                 || !now.getConnect().getTcpServers().isEmpty()
                 || now.getListen().getTcp().isEnabled()) {
-            database.expectRemotePeer(hasServer);
+            database.sync().expectRemotePeer(hasServer);
         }
     }
 
@@ -66,7 +66,7 @@ final class Transports {
         try {
             serve(now.getListen().getHttp());
             source = DittoConditionSource.Tcp;
-            database.startSync(TransportSettings.listen(now), dialled(now, server));
+            database.sync().start(TransportSettings.listen(now), dialled(now, server));
             conditions.set(source, DittoTransportCondition.Ok);
         } catch (IbidException e) {
             stopServing();
@@ -91,8 +91,8 @@ final class Transports {
         } catch (IbidException e) {
             failed(DittoConditionSource.WebSocket, e);
         }
-        database.changeSync(
-                TransportSettings.listen(now), dialled, failure -> failed(DittoConditionSource.Tcp, failure));
+        database.sync()
+                .change(TransportSettings.listen(now), dialled, failure -> failed(DittoConditionSource.Tcp, failure));
     }
 
     private void failed(DittoConditionSource source, RuntimeException failure) {
@@ -102,7 +102,7 @@ final class Transports {
 
     /** Closes all connections and ports. Idempotent. */
     synchronized void stop() {
-        database.stopSync();
+        database.sync().stop();
         stopServing();
     }
 
@@ -115,7 +115,7 @@ final class Transports {
         for (String url : now.getConnect().getWebsocketUrls()) {
             ServerAddress address = ServerAddress.parse(url);
             if (!address.toString().equals(server)) {
-                database.logins().use(address, Logins.DEVELOPMENT, "development");
+                database.sync().logins().use(address, Logins.DEVELOPMENT, "development");
                 dialled.add(address.toString());
             }
         }

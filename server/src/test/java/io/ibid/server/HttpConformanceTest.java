@@ -21,7 +21,7 @@ final class HttpConformanceTest {
     @BeforeAll
     static void open(@TempDir Path directory) {
         server = new RealServer(directory);
-        server.database.startSync(List.of(), List.of());
+        server.database.sync().start(List.of(), List.of());
     }
 
     @AfterAll

@@ -31,7 +31,7 @@ final class RemoteExecuteTest {
     @BeforeEach
     void open() throws Exception {
         server = new RealServer(directory.resolve("server"));
-        server.database.startSync(List.of("127.0.0.1:0"), List.of());
+        server.database.sync().start(List.of("127.0.0.1:0"), List.of());
         first = device("first");
         second = device("second");
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
@@ -66,7 +66,7 @@ final class RemoteExecuteTest {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(directory.resolve(name), "demo"));
         run(device, "ALTER SYSTEM SET user_collection_sync_scopes = {notes: 'LocalPeerOnly'}");
         run(device, "INSERT INTO notes DOCUMENTS ({'_id':'" + name + "','n':1,'o':{'a':1}})");
-        device.startSync(List.of(), server.database.listening());
+        device.sync().start(List.of(), server.database.sync().listening());
         return device;
     }
 

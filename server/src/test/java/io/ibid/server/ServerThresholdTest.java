@@ -112,9 +112,9 @@ final class ServerThresholdTest {
     private static OpenDatabase deviceOf(RealServer server) {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
         String url = server.uri("").toString();
-        device.logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
-        server.database.startSync(List.of(), List.of());
-        device.startSync(List.of(), List.of(url));
+        device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
+        server.database.sync().start(List.of(), List.of());
+        device.sync().start(List.of(), List.of(url));
         return device;
     }
 
@@ -255,14 +255,16 @@ final class ServerThresholdTest {
         try (Tuning.Scope scope = production.with(WEBSOCKET_QUEUED_FRAMES, 1).install();
                 RealServer server = new RealServer(directory.resolve("busy"))) {
             // The server does not read from a connection until it is approved.
-            server.database.askBeforeConnecting((peer, transport, metadata, answer) -> approval.complete(answer));
+            server.database
+                    .sync()
+                    .askBeforeConnecting((peer, transport, metadata, answer) -> approval.complete(answer));
             try (OpenDatabase device = deviceOf(server)) {
                 for (int i = 0; !approval.isDone() || !coverage.wasCrossed(WEBSOCKET_QUEUED_FRAMES); i++) {
                     device.subscribe("SELECT * FROM c" + i, Value.Struct.EMPTY);
                     Thread.sleep(20);
                 }
                 insert(device, "late", "arrived");
-                server.database.askBeforeConnecting(null);
+                server.database.sync().askBeforeConnecting(null);
                 approval.join().accept(true);
                 await(() -> server.execute("SELECT * FROM notes").body().contains("arrived"));
             }
@@ -294,17 +296,21 @@ final class ServerThresholdTest {
                 OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             ServerAddress address = ServerAddress.parse(server.uri("").toString());
             assertThatThrownBy(() -> withTuning(
-                            production, () -> device.logins().login(address, Logins.DEVELOPMENT, "x".repeat(70_000))))
+                            production,
+                            () -> device.sync().logins().login(address, Logins.DEVELOPMENT, "x".repeat(70_000))))
                     .hasMessageContaining("at most 65536 bytes");
             assertThatThrownBy(() -> withTuning(
                             production.with(LOGIN_CHALLENGE_LIFE_MS, 0),
-                            () -> device.logins().login(address, Logins.DEVELOPMENT, "t")))
+                            () -> device.sync().logins().login(address, Logins.DEVELOPMENT, "t")))
                     .hasMessageContaining("older than a minute");
         }
         try (Tuning.Scope scope = production.with(LOGIN_LIFE_MS, 0).install();
                 RealServer server = new RealServer(directory.resolve("expired"));
                 OpenDatabase device = deviceOf(server)) {
-            await(() -> device.partners().toString().contains("the login is missing, expired or of another device"));
+            await(() -> device.sync()
+                    .remotePeers()
+                    .toString()
+                    .contains("the login is missing, expired or of another device"));
         }
     }
 

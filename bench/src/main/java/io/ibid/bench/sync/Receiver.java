@@ -101,7 +101,7 @@ final class Receiver {
     }
 
     private String start() {
-        database().startSync(List.of(), List.of(address));
+        database().sync().start(List.of(), List.of(address));
         return "ok";
     }
 
@@ -133,7 +133,7 @@ final class Receiver {
     }
 
     private String stop() {
-        database().stopSync();
+        database().sync().stop();
         return "ok";
     }
 

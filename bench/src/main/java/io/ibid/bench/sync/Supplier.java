@@ -29,7 +29,7 @@ final class Supplier implements AutoCloseable {
         database = OpenDatabase.open(DatabaseOptions.server(folder, DATABASE));
         syncsBefore = database.syncs();
         Documents.load(documents, this::insert);
-        database.startSync(List.of("127.0.0.1:0"), List.of());
+        database.sync().start(List.of("127.0.0.1:0"), List.of());
     }
 
     private void insert(List<Document> documents) {
@@ -82,7 +82,7 @@ final class Supplier implements AutoCloseable {
 
     /** {@code host:port} for peers. */
     String address() {
-        return database.listening().getFirst();
+        return database.sync().listening().getFirst();
     }
 
     /** @throws BenchmarkFailure when a commit was acknowledged without a sync of its own */

@@ -63,8 +63,8 @@ final class SupplierProcess implements AutoCloseable {
             for (int left = Integer.parseInt(arguments[1]); left > 0; left -= BATCH) {
                 insert(database, documents.next(Math.min(left, BATCH)));
             }
-            database.startSync(List.of("127.0.0.1:0"), List.of());
-            out.println(database.listening().getFirst());
+            database.sync().start(List.of("127.0.0.1:0"), List.of());
+            out.println(database.sync().listening().getFirst());
             while (System.in.read() >= 0) {
                 // Whoever started this process closes its stdin when it is done.
             }

@@ -35,16 +35,16 @@ record EqualSetsBenchmark(String name, int documents, int differences) implement
                     Peers.await("the documents", () -> Peers.count(peer) == documents);
                 }
                 Peers.awaitQuiet(List.of(one, other));
-                third.stopSync();
-                one.stopSync();
-                other.stopSync();
+                third.sync().stop();
+                one.sync().stop();
+                other.sync().stop();
                 if (differences > 0) {
                     Peers.fill(one, documents, differences);
                 }
                 long before = Peers.carried(other);
                 long start = System.nanoTime();
-                one.startSync(List.of("127.0.0.1:0"), List.of());
-                other.startSync(List.of(), one.listening());
+                one.sync().start(List.of("127.0.0.1:0"), List.of());
+                other.sync().start(List.of(), one.sync().listening());
                 Peers.await("the first contact", () -> isComplete(one, other) && isComplete(other, one));
                 rates.add(documents * 1e9 / (System.nanoTime() - start));
                 if (Peers.count(other) != documents + differences) {

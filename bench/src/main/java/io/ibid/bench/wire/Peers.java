@@ -31,14 +31,14 @@ final class Peers implements AutoCloseable {
     OpenDatabase wanting(String query, OpenDatabase... partners) {
         OpenDatabase peer = start(DatabaseOptions.peer(null, DATABASE));
         peer.subscribe(query, Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-        peer.startSync(ANY_PORT, addresses(partners));
+        peer.sync().start(ANY_PORT, addresses(partners));
         return peer;
     }
 
     /** A server, which writes to the disk and takes everything. */
     OpenDatabase server(Path folder) {
         OpenDatabase server = start(DatabaseOptions.server(folder, DATABASE));
-        server.startSync(ANY_PORT, List.of());
+        server.sync().start(ANY_PORT, List.of());
         return server;
     }
 
@@ -50,14 +50,14 @@ final class Peers implements AutoCloseable {
 
     /** Keeps connections to these from now on, and to nobody else. */
     static void connect(OpenDatabase peer, OpenDatabase... partners) {
-        peer.changeSync(ANY_PORT, addresses(partners), failure -> {
+        peer.sync().change(ANY_PORT, addresses(partners), failure -> {
             throw failure;
         });
     }
 
     private static List<String> addresses(OpenDatabase... partners) {
         return Arrays.stream(partners)
-                .map(partner -> partner.listening().getFirst())
+                .map(partner -> partner.sync().listening().getFirst())
                 .toList();
     }
 

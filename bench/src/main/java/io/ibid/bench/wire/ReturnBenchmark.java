@@ -47,12 +47,12 @@ record ReturnBenchmark(String name, int documents) implements Benchmark {
 
     private static double micros(OpenDatabase author, OpenDatabase reader, int changes, int value)
             throws InterruptedException {
-        reader.stopSync();
+        reader.sync().stop();
         Peers.execute(author, "UPDATE c SET late = " + value + " ORDER BY _id LIMIT " + changes, Value.Struct.EMPTY);
         String seen = "SELECT COUNT(*) AS n FROM c WHERE late = " + value;
         long start = System.nanoTime();
         long commit = reader.publishedCommit();
-        reader.startSync(List.of(), List.of(author.listening().getFirst()));
+        reader.sync().start(List.of(), List.of(author.sync().listening().getFirst()));
         while (reader.publishedCommit() == commit) { // one unit brings all of them
             LockSupport.parkNanos(LOOK_NANOS); // who looks all the time takes a core from them
         }

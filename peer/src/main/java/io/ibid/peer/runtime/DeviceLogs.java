@@ -2,18 +2,20 @@ package io.ibid.peer.runtime;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Brings the log of a device to a server that asks for it: here one of the two has its part to do. Any thread. */
+/** Starts this peer's part in uploading device logs: a server fetches them, and a device responds to requests for its log. Any thread. */
 final class DeviceLogs {
     private final OpenDatabase database;
-    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final boolean isServer;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
 
-    DeviceLogs(OpenDatabase database) {
+    DeviceLogs(OpenDatabase database, boolean isServer) {
         this.database = database;
+        this.isServer = isServer;
     }
 
-    /** Until the database is closed. Idempotent. */
-    void begin(boolean isServer) {
-        if (!hasBegun.compareAndSet(false, true)) {
+    /** Runs until the database is closed. Idempotent. */
+    void start() {
+        if (!isStarted.compareAndSet(false, true)) {
             return;
         }
         if (isServer) {

@@ -7,10 +7,6 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.memory.MemoryUse;
-import io.ibid.core.query.LiveSelect;
-import io.ibid.core.query.Statement;
-import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -32,7 +28,6 @@ import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.statement.TransactionOptions;
 import io.ibid.peer.runtime.statement.TransactionScope;
 import io.ibid.peer.runtime.sync.ConnectionGate;
-import io.ibid.peer.runtime.sync.ConnectionQuestion;
 import io.ibid.peer.runtime.sync.Mesh;
 import io.ibid.peer.runtime.sync.Subscription;
 import io.ibid.peer.runtime.sync.SyncControl;
@@ -41,11 +36,9 @@ import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.runtime.thread.SecureRandomness;
-import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.Transport;
-import io.ibid.peer.transport.Wire;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
@@ -57,9 +50,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One open database of this process: statements, transactions, observers, subscriptions and sync, for the SDK, the HTTP server and the
- * commands. Calls block the calling thread and may come from any thread but the loop's; virtual threads are served by a pool thread,
- * because native calls would pin their carrier.
+ * One open database of this process, as the SDK, the HTTP server and the commands see it. This class opens and closes the parts in the right
+ * order and routes calls to them: {@link Statements}, {@link Observers}, {@link SyncControl}, {@link Mesh}, {@link AttachmentStore} and {@link
+ * Inquiries}.
+ *
+ * <p>Calls block the calling thread and may come from any thread but the loop's. A pool thread runs the calls of virtual threads, because
+ * native calls would pin their carrier.
  */
 public final class OpenDatabase implements AutoCloseable {
     private static final Logger LOG = Logs.of(OpenDatabase.class);
@@ -71,14 +67,13 @@ public final class OpenDatabase implements AutoCloseable {
     private final Transport transport;
     private final Database database;
     private final Statements statements;
+    private final Observers observers;
     private final SyncControl sync;
-    private final ConnectionGate gate;
     private final Mesh mesh;
     private final AttachmentStore attachments;
     private final Inquiries inquiries;
     private final RemoteAnswers remoteAnswers;
     private final InFlight calls = new InFlight();
-    private final DeviceLogs logs = new DeviceLogs(this);
     private final CommitWatch commits = new CommitWatch(this::publishedCommit);
 
     /**
@@ -110,26 +105,15 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.deviceKey().peerKey(),
                 options.sharedKey());
         transport.logins().keepIn(new LoginFile(directory.path().resolve("ditto_auth/logins")));
-        this.gate = new ConnectionGate(transport, threads.timers(), loop);
+        ConnectionGate gate = new ConnectionGate(transport, threads.timers(), loop);
         try {
-            Env env = new Env(
-                    new SystemClock(),
-                    new SecureRandomness(),
-                    threads.timers(),
-                    threads.workers(),
-                    threads.syncs(),
-                    gate,
-                    directory.deviceKey(),
-                    directory.blobs(),
-                    directory.durable(),
-                    directory.scratch(),
-                    directory.memory());
-            this.database = new Database(env, options.config(directory.identity()));
+            this.database = new Database(environment(directory, threads, gate), options.config(directory.identity()));
         } catch (Throwable e) {
             stopThreads();
             throw e;
         }
-        this.sync = new SyncControl(database, loop, transport, gate);
+        DeviceLogs logs = new DeviceLogs(this, options.server());
+        this.sync = new SyncControl(database, loop, transport, gate, this::closedError, logs::start);
         this.mesh = new Mesh(database, loop);
         this.statements = new Statements(
                 database,
@@ -139,6 +123,7 @@ public final class OpenDatabase implements AutoCloseable {
                 calls,
                 this::closedError,
                 new Rights(options.server(), options.directory() == null));
+        this.observers = new Observers(database, statements, threads);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
         this.inquiries = new Inquiries(database, loop, statements, options.server());
         this.remoteAnswers = RemoteAnswers.begin(database, loop, statements);
@@ -147,6 +132,22 @@ public final class OpenDatabase implements AutoCloseable {
         database.store().register(new SystemInfo(database, directory.path(), sync::listening));
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
         loop.runSoon(database.indexing()::resume);
+    }
+
+    /** The effects that the core asks for, implemented with real threads, files and sockets. */
+    private static Env environment(DatabaseDirectory directory, DatabaseThreads threads, ConnectionGate gate) {
+        return new Env(
+                new SystemClock(),
+                new SecureRandomness(),
+                threads.timers(),
+                threads.workers(),
+                threads.syncs(),
+                gate,
+                directory.deviceKey(),
+                directory.blobs(),
+                directory.durable(),
+                directory.scratch(),
+                directory.memory());
     }
 
     public String databaseId() {
@@ -170,29 +171,29 @@ public final class OpenDatabase implements AutoCloseable {
         statements.begin(text, arguments, how, ended);
     }
 
-    /** Runs a transaction that may write, see {@link #transaction(TransactionOptions, Function)}. */
+    /** Runs a read-write transaction, see {@link #transaction(TransactionOptions, Function)}. */
     public <T> Committed<T> transaction(Function<TransactionScope, T> callback) {
         return transaction(TransactionOptions.STANDARD, callback);
     }
 
     /**
-     * Runs a transaction. One that may write is the only one that does: other writers wait, in the order in which they came, and its
-     * statements become durable and visible together, or not at all when the callback throws. Those that only read run beside it and
-     * each other, on the newest published snapshot.
+     * Runs a transaction. A read-write transaction holds the write lock: other writers wait in order of arrival, and its statements become
+     * durable and visible together, or not at all when the callback throws. Read-only transactions run concurrently, on the newest published
+     * snapshot.
      *
      * @return what the callback returned, and the commit: its own, or the newest one when nothing changed
-     * @throws IbidException {@code query/execution} at once, when the calling thread is in the callback of a transaction that may write
+     * @throws IbidException {@code query/execution} at once, when the calling thread is in the callback of a read-write transaction
      */
     public <T> Committed<T> transaction(TransactionOptions how, Function<TransactionScope, T> callback) {
         return statements.transaction(how, callback);
     }
 
-    /** Whether the calling thread works for the callback of a transaction that may write, and is refused what would wait for its end. */
+    /** Whether the calling thread works for the callback of a read-write transaction. Its calls that need the write lock are rejected. */
     public boolean isPartOfTransaction() {
         return statements.isPartOfTransaction();
     }
 
-    /** Runs something that the callback of a transaction that may write waits for, in the calling thread. */
+    /** Runs, on the calling thread, a task that the callback of a read-write transaction waits for. */
     public <T> T asPartOfTransaction(Callable<T> part) throws Exception {
         return statements.asPartOfTransaction(part);
     }
@@ -205,31 +206,14 @@ public final class OpenDatabase implements AutoCloseable {
         });
     }
 
-    /** Likewise, and with each result after the first waits until the listener asks for it. */
+    /** Observes with backpressure: each result after the first waits until the listener asks for it. */
     public Observer observe(String text, Value.Struct arguments, ExecuteOptions how, Observer.Listener listener) {
-        if (calls.isClosed()) {
-            throw closedError();
-        }
-        LiveSelect select =
-                StatementThread.prepare(text, () -> new LiveSelect(statements.prepare(text, how), arguments));
-        Statement observed = select.statement();
-        if (observed.isJoin()) {
-            // A join that no index serves is refused here, and not where nobody hears of it.
-            statements.read(observed, arguments, how).close();
-        }
-        Observer observer = new Observer(
-                text,
-                () -> statements.read(observed, arguments, how),
-                database.memory().of(MemoryUse.RESULTS),
-                listener,
-                loop,
-                threads.observers());
-        loop.execute(() -> observer.watch(database.observe(select, observer.news())));
-        return observer;
+        checkOpen();
+        return observers.start(text, arguments, how, listener);
     }
 
     /**
-     * Wants to have what a query selects from the partners, from the next contact on.
+     * Asks remote peers for the documents that a query selects, from the next contact on.
      *
      * @throws IbidException {@code query/unsupported} for anything but {@code SELECT * FROM c [WHERE condition]}
      */
@@ -239,79 +223,38 @@ public final class OpenDatabase implements AutoCloseable {
 
     /** As {@link #subscribe(String, Value.Struct)}, bound with these options instead of what the parameters say. */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions how) {
-        if (calls.isClosed()) {
-            throw closedError();
-        }
-        SubscriptionQuery query = SubscriptionQuery.prepare(text, how, arguments);
-        query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
-        return sync.subscribe(query);
+        checkOpen();
+        return sync.subscribe(text, arguments, how);
     }
 
-    /**
-     * Starts sync: opens ports and keeps connections. No effect while active.
-     *
-     * @param listen {@code host:port} to accept partners on; port 0 means any free one
-     * @param connect {@code host:port} of partners, and URLs of servers (see {@link #logins}), to keep a connection to
-     * @throws IbidException {@code transport/listen-failed}, {@code transport/identity-required} or {@code validation/invalid},
-     *     naming the address; nothing stays open then
-     */
+    /** Ports, addresses and logins; starts and stops sync. */
+    public SyncControl sync() {
+        return sync;
+    }
+
     public void startSync(List<String> listen, List<String> connect) {
-        if (calls.isClosed()) {
-            throw closedError();
-        }
         sync.start(listen, connect);
-        logs.begin(options.server());
     }
 
-    /** The application is set up to sync, so EVICT retains unsynced changes even before sync starts. */
-    public void expectRemotePeer(boolean isServer) {
-        if (isServer) {
-            database.sync().deliveries().expectServer();
-        } else {
-            database.sync().deliveries().expectRemotePeer();
-        }
+    public List<String> listening() {
+        return sync.listening();
     }
 
-    /** * Goes over to other ports and addresses while sync is active; connections that stay wanted are not disturbed.
-     *
-     * @param failed told why a port or an address cannot be had; the others are
-     */
-    public void changeSync(List<String> listen, List<String> connect, Consumer<RuntimeException> failed) {
-        sync.change(listen, connect, failed);
+    public Logins logins() {
+        return sync.logins();
     }
 
-    /** Asks about each connection from now on before it is used; null: allows all. */
-    public void askBeforeConnecting(@Nullable ConnectionQuestion question) {
-        gate.ask(question);
-    }
-
-    /** The peers that can be reached, and what they are told. */
+    /** The presence graph, and what this device announces about itself. */
     public Mesh mesh() {
         return mesh;
     }
 
-    /** The values that concurrent writes have left in one field, what is shown first; empty when there is none. */
+    /** The values that concurrent writes have left in one field, the winner first; empty when there is none. */
     public List<Value> siblings(DocumentKey document, io.ibid.core.value.Path field) {
         return statements.siblings(document, field);
     }
 
-    /** The rows of {@code system:sync_peers}: what is known of every partner, connected or not. */
-    public List<Value.Struct> partners() {
-        return sync.partners();
-    }
-
-    /** Ends all sessions and closes the ports. Subscriptions and all local work go on. Idempotent. */
-    public void stopSync() {
-        if (!calls.isClosed()) {
-            sync.stop();
-        }
-    }
-
-    public boolean isSyncActive() {
-        return sync.isActive();
-    }
-
-    /** Questions to the devices that are connected here. */
+    /** Remote queries to the devices that are connected to this server. */
     public Inquiries inquiries() {
         return inquiries;
     }
@@ -321,33 +264,18 @@ public final class OpenDatabase implements AutoCloseable {
         return attachments;
     }
 
-    /** The open ports as {@code host:port}. */
-    public List<String> listening() {
-        return sync.listening();
-    }
-
-    /** The logins at servers that are dialled by URL. */
-    public Logins logins() {
-        return transport.logins();
-    }
-
-    /** Takes a connection that something else, a web server for instance, has accepted. */
-    public void attach(Wire wire) {
-        sync.attach(wire);
-    }
-
     /** The key pair of this device, on P-256. */
     public KeyPair deviceKeys() {
         return directory.deviceKey().pair();
     }
 
-    /** The name of this device among its partners. */
+    /** The key by which remote peers know this device. */
     public String peerKey() {
         return directory.deviceKey().peerKey();
     }
 
     /**
-     * Waits until a commit is published here; false when the time is over before.
+     * Waits until a commit is published here; false on timeout.
      *
      * @throws IbidException {@code query/execution} when the thread is interrupted, {@code store/closed} when the database is closed
      */
@@ -367,7 +295,7 @@ public final class OpenDatabase implements AutoCloseable {
         return directory.path();
     }
 
-    /** How often the log was made durable since open, as the storage counts it. */
+    /** The number of fsyncs since the database was opened. */
     public long syncs() {
         return directory.durable().syncs();
     }
@@ -382,13 +310,13 @@ public final class OpenDatabase implements AutoCloseable {
         close(CLOSE_DRAIN_MS.value());
     }
 
-    /** Statements that still run after so long fail with {@code store/closed}. */
+    /** Statements that still run after {@code waitMs} fail with {@code store/closed}. */
     public void close(long waitMs) {
-        // Who waits for an index is told first, so that nobody waits for the waiting.
+        // First fails the statements that wait for an index build, so that the drain does not wait for them.
         loop.execute(database.indexing()::stop);
         if (calls.close(waitMs)) {
             IndexStatements.stop(database, loop);
-            sync.stop();
+            sync.close();
             remoteAnswers.close();
             database.stopObservers();
             attachments.close();
@@ -408,6 +336,12 @@ public final class OpenDatabase implements AutoCloseable {
     private void stopInstance(Throwable cause) {
         LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
         database.stop(cause);
+    }
+
+    private void checkOpen() {
+        if (calls.isClosed()) {
+            throw closedError();
+        }
     }
 
     private IbidException closedError() {

@@ -90,8 +90,8 @@ final class FolderFixture {
                 server,
                 "INSERT INTO received DOCUMENTS ({'_id': 'r1', 'from': 'server'}), ({'_id': 'r2'}), ({'_id': 'r3'})");
         execute(server, "INSERT INTO parked DOCUMENTS ({'_id': 'p'})");
-        server.startSync(List.of("127.0.0.1:0"), List.of());
-        device.startSync(List.of(), server.listening());
+        server.sync().start(List.of("127.0.0.1:0"), List.of());
+        device.sync().start(List.of(), server.sync().listening());
         await(() -> !rows(device, "SELECT * FROM parked").isEmpty()
                 && rows(device, ALL_PHOTOS).equals(rows(server, ALL_PHOTOS)));
         parked.close();
@@ -102,7 +102,7 @@ final class FolderFixture {
                 && rows(device, lagging).isEmpty()
                 && rows(server, lagging).isEmpty());
         Thread.sleep(65_000); // peers save their resume tokens once a minute
-        device.stopSync();
+        device.sync().stop();
     }
 
     /** The version that opens the folders has to sync these. */

@@ -60,8 +60,8 @@ class StoredFoldersTest {
 
             subscribe(device, "received");
             subscribe(device, "things");
-            server.startSync(List.of("127.0.0.1:0"), List.of());
-            device.startSync(List.of(), server.listening());
+            server.sync().start(List.of("127.0.0.1:0"), List.of());
+            device.sync().start(List.of(), server.sync().listening());
             await(() -> agree(device, server, ALL_THINGS) && agree(device, server, ALL_RECEIVED));
             assertThat(rows(device, "SELECT _id, n FROM " + THINGS + " WHERE _id >= 'counted' ORDER BY _id"))
                     .containsExactly(
@@ -102,8 +102,8 @@ class StoredFoldersTest {
         try (OpenDatabase device = OpenDatabase.open(deviceOptions());
                 OpenDatabase other = OpenDatabase.open(DatabaseOptions.peer(null, DATABASE))) {
             subscribe(other, "things");
-            device.startSync(List.of("127.0.0.1:0"), List.of());
-            other.startSync(List.of(), device.listening());
+            device.sync().start(List.of("127.0.0.1:0"), List.of());
+            other.sync().start(List.of(), device.sync().listening());
             await(() -> agree(device, other, ALL_THINGS));
             assertThat(rows(other, ALL_THINGS)).contains("{\"_id\":\"deleted\",\"again\":true}");
         }

@@ -58,8 +58,8 @@ class HostilePeersTest {
         for (OpenDatabase database : List.of(victim, honest)) {
             database.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
         }
-        victim.startSync(List.of("127.0.0.1:0"), List.of());
-        honest.startSync(List.of(), victim.listening());
+        victim.sync().start(List.of("127.0.0.1:0"), List.of());
+        honest.sync().start(List.of(), victim.sync().listening());
         proveService();
     }
 
@@ -352,7 +352,7 @@ class HostilePeersTest {
     }
 
     private HostilePartner hostile(int number) throws IOException {
-        return new HostilePartner(victim.listening().getFirst(), number);
+        return new HostilePartner(victim.sync().listening().getFirst(), number);
     }
 
     private static long now() {

@@ -35,8 +35,8 @@ class AttachmentPriorityTest {
                 OpenDatabase wants = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("wants"), "photos"));
                 HeldContent video = has.attachments().add(endless(VIDEO_BYTES))) {
             wants.subscribe("SELECT * FROM photos", Value.Struct.EMPTY);
-            has.startSync(List.of("127.0.0.1:0"), List.of());
-            wants.startSync(List.of(), has.listening());
+            has.sync().start(List.of("127.0.0.1:0"), List.of());
+            wants.sync().start(List.of(), has.sync().listening());
             SynchronousQueue<Long> seen = new SynchronousQueue<>();
             wants.observe("SELECT n FROM photos WHERE n > 0", Value.Struct.EMPTY, ExecuteOptions.STANDARD, result -> {
                 long newest = 0;

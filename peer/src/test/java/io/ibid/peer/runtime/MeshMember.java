@@ -57,7 +57,7 @@ final class MeshMember {
         if (isSubscriber) {
             subscribe(prefix.isEmpty() ? "c" : "c WHERE _id LIKE '" + prefix + "%'");
         }
-        database().startSync(LISTEN, addresses());
+        database().sync().start(LISTEN, addresses());
     }
 
     private void subscribe(String documents) {
@@ -78,7 +78,7 @@ final class MeshMember {
     /** Calls its partners where they are to be found now; whom it does not call any more, it hangs up on. */
     void call() {
         if (database != null) {
-            database.changeSync(LISTEN, addresses(), failure -> {
+            database.sync().change(LISTEN, addresses(), failure -> {
                 throw failure;
             });
         }
@@ -87,7 +87,7 @@ final class MeshMember {
     private List<String> addresses() {
         return partners.stream()
                 .filter(partner -> !isSilent && partner.isOpen())
-                .map(partner -> partner.database().listening().getFirst())
+                .map(partner -> partner.database().sync().listening().getFirst())
                 .toList();
     }
 

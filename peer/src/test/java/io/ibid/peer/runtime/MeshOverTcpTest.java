@@ -54,7 +54,7 @@ class MeshOverTcpTest {
                 if (i > 2 && i <= chords + 2) {
                     partners.add(address(mesh.get(random.nextInt(i - 1))));
                 }
-                peer.startSync(List.of("127.0.0.1:0"), partners);
+                peer.sync().start(List.of("127.0.0.1:0"), partners);
             }
             for (int round = 0; round < rounds; round++) {
                 for (int i = 0; i < size; i++) {
@@ -78,7 +78,7 @@ class MeshOverTcpTest {
     }
 
     private static String address(OpenDatabase peer) {
-        return peer.listening().getFirst();
+        return peer.sync().listening().getFirst();
     }
 
     private static void write(OpenDatabase peer, int number, int round) {

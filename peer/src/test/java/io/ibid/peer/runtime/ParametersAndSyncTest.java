@@ -32,8 +32,8 @@ class ParametersAndSyncTest {
             connect(one, other);
             run(one, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': 1})");
             await(other, "SELECT a FROM c", rows -> rows.equals(List.of("{\"a\":1}")));
-            one.stopSync();
-            other.stopSync();
+            one.sync().stop();
+            other.sync().stop();
             run(one, "DELETE FROM c");
             run(other, "UPDATE c SET a = 2");
             connect(one, other);
@@ -102,8 +102,8 @@ class ParametersAndSyncTest {
     }
 
     private static void connect(OpenDatabase one, OpenDatabase other) {
-        one.startSync(List.of(LOOPBACK), List.of());
-        other.startSync(List.of(), one.listening());
+        one.sync().start(List.of(LOOPBACK), List.of());
+        other.sync().start(List.of(), one.sync().listening());
     }
 
     private static List<String> run(OpenDatabase database, String statement) {

@@ -48,12 +48,18 @@ class ScopesOverTcpTest {
         farServer = open(true);
         execute(device, SCOPES);
         for (OpenDatabase database : List.of(server, farServer, device)) {
-            database.startSync(List.of("127.0.0.1:0"), database == device ? server.listening() : List.of());
+            database.sync()
+                    .start(
+                            List.of("127.0.0.1:0"),
+                            database == device ? server.sync().listening() : List.of());
         }
-        neighbour.startSync(List.of(), device.listening());
-        relay.startSync(
-                List.of(),
-                List.of(device.listening().getFirst(), farServer.listening().getFirst()));
+        neighbour.sync().start(List.of(), device.sync().listening());
+        relay.sync()
+                .start(
+                        List.of(),
+                        List.of(
+                                device.sync().listening().getFirst(),
+                                farServer.sync().listening().getFirst()));
         await(() -> rows(device, "SELECT * FROM system:sync_peers WHERE status = 'Connected'")
                                 .size()
                         == 3

@@ -27,8 +27,8 @@ class SyncOverTcpTest {
         try (OpenDatabase one = open("t");
                 OpenDatabase other = open("t")) {
             other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-            one.startSync(List.of(LOOPBACK), List.of());
-            other.startSync(List.of(), one.listening());
+            one.sync().start(List.of(LOOPBACK), List.of());
+            other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': {'b': 2}})");
             await(() -> rows(other, "SELECT * FROM c").equals(List.of("{\"_id\":1,\"a\":{\"b\":2}}")));
             execute(one, "UPDATE c SET a.b = 3 WHERE _id = 1");
@@ -45,9 +45,9 @@ class SyncOverTcpTest {
                 OpenDatabase server =
                         OpenDatabase.open(new DatabaseOptions(null, "t", Profile.SERVER, true, 4, System.getenv()))) {
             middle.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-            server.startSync(List.of(LOOPBACK), List.of());
-            middle.startSync(List.of(LOOPBACK), server.listening());
-            first.startSync(List.of(), middle.listening());
+            server.sync().start(List.of(LOOPBACK), List.of());
+            middle.sync().start(List.of(LOOPBACK), server.sync().listening());
+            first.sync().start(List.of(), middle.sync().listening());
             execute(first, "INSERT INTO c DOCUMENTS ({'_id': 1})");
             await(() -> rows(server, "SELECT * FROM c").size() == 1);
         }
@@ -60,8 +60,8 @@ class SyncOverTcpTest {
                 OpenDatabase other = OpenDatabase.open(
                         DatabaseOptions.peer(null, "t").under(Map.of("DITTO_STAGING_BYTES_MAX", "1048576")))) {
             other.subscribe("SELECT * FROM live", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-            one.startSync(List.of(LOOPBACK), List.of());
-            other.startSync(List.of(), one.listening());
+            one.sync().start(List.of(LOOPBACK), List.of());
+            other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO live DOCUMENTS ({'_id': 1})");
             await(() -> rows(other, "SELECT * FROM live").size() == 1);
             for (int i = 0; i < 40; i++) {
@@ -81,7 +81,7 @@ class SyncOverTcpTest {
         try (LogLines log = new LogLines("io.ibid.core.sync.Dialling");
                 ServerSocket program = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 OpenDatabase lost = open("t")) {
-            lost.startSync(List.of(), List.of("127.0.0.1:" + program.getLocalPort()));
+            lost.sync().start(List.of(), List.of("127.0.0.1:" + program.getLocalPort()));
             for (int i = 0; i < 6; i++) {
                 program.accept().close();
             }
@@ -97,8 +97,8 @@ class SyncOverTcpTest {
     void a_peer_without_subscription_receives_nothing() throws Exception {
         try (OpenDatabase one = open("t");
                 OpenDatabase other = open("t")) {
-            one.startSync(List.of(LOOPBACK), List.of());
-            other.startSync(List.of(), one.listening());
+            one.sync().start(List.of(LOOPBACK), List.of());
+            other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1})");
             Thread.sleep(500);
             assertThat(rows(other, "SELECT * FROM c")).isEmpty();
@@ -113,8 +113,8 @@ class SyncOverTcpTest {
                 OpenDatabase other = open("t")) {
             partner = other.peerKey();
             other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-            one.startSync(List.of(LOOPBACK), List.of());
-            other.startSync(List.of(), one.listening());
+            one.sync().start(List.of(LOOPBACK), List.of());
+            other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1})");
             await(() -> rows(one, "SELECT last_commit_acked AS a FROM system:sync_peers")
                     .equals(List.of("{\"a\":1}")));
@@ -128,9 +128,9 @@ class SyncOverTcpTest {
     @Test
     void peers_refuse_to_listen_beyond_this_machine() {
         try (OpenDatabase database = open("t")) {
-            assertThatThrownBy(() -> database.startSync(List.of("0.0.0.0:0"), List.of()))
+            assertThatThrownBy(() -> database.sync().start(List.of("0.0.0.0:0"), List.of()))
                     .hasMessageContaining("0.0.0.0:0");
-            assertThat(database.listening()).isEmpty();
+            assertThat(database.sync().listening()).isEmpty();
         }
     }
 

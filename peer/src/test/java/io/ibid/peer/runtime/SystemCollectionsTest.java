@@ -154,7 +154,7 @@ class SystemCollectionsTest {
     @Test
     void transports_info_gives_the_open_ports() {
         assertThat(run("SELECT * FROM system:transports_info")).isEqualTo("{\"_id\":\"discovery_hint\",\"value\":[]}");
-        database.startSync(List.of("127.0.0.1:0"), List.of());
+        database.sync().start(List.of("127.0.0.1:0"), List.of());
         assertThat(run("SELECT * FROM system:transports_info")).contains("[\"127.0.0.1:");
     }
 

@@ -43,10 +43,10 @@ class TransactionsOverHopsTest {
         try (OpenDatabase source = open("source");
                 OpenDatabase relay = open("relay");
                 OpenDatabase far = open("far")) {
-            relay.startSync(List.of("127.0.0.1:0"), List.of());
-            String address = relay.listening().getFirst();
-            source.startSync(List.of(), List.of(address));
-            far.startSync(List.of(), List.of(address));
+            relay.sync().start(List.of("127.0.0.1:0"), List.of());
+            String address = relay.sync().listening().getFirst();
+            source.sync().start(List.of(), List.of(address));
+            far.sync().start(List.of(), List.of(address));
             List<Witness> witnesses = List.of(
                     new Witness(relay, "orders", ORDERS, "lines", LINES),
                     new Witness(relay, "lines", LINES, "orders", ORDERS),

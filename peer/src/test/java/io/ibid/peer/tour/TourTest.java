@@ -64,8 +64,8 @@ class TourTest {
                 first.countDown();
                 execution.rest().forEach(row -> arrived.countDown());
             });
-            here.startSync(List.of("127.0.0.1:0"), List.of());
-            there.startSync(List.of(), here.listening());
+            here.sync().start(List.of("127.0.0.1:0"), List.of());
+            there.sync().start(List.of(), here.sync().listening());
             // Let the two greet each other: a unit that goes through says that the session is established.
             here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'before'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();

@@ -53,16 +53,16 @@ class ConnectionFailureTest {
 
     private String listener(String id, @Nullable SharedKey key) {
         OpenDatabase database = open(id, key);
-        database.startSync(List.of("127.0.0.1:0"), List.of());
-        return database.listening().getFirst();
+        database.sync().start(List.of("127.0.0.1:0"), List.of());
+        return database.sync().listening().getFirst();
     }
 
     private OpenDatabase dial(String address, @Nullable SharedKey key) {
         OpenDatabase device = open("shop", key);
         if (ServerAddress.isUrl(address)) {
-            device.logins().use(ServerAddress.parse(address), Logins.DEVELOPMENT, "token");
+            device.sync().logins().use(ServerAddress.parse(address), Logins.DEVELOPMENT, "token");
         }
-        device.startSync(List.of(), List.of(address));
+        device.sync().start(List.of(), List.of(address));
         return device;
     }
 
@@ -87,11 +87,11 @@ class ConnectionFailureTest {
     /** Waits for the cause and for some more attempts. */
     private void assertReportedOnce(OpenDatabase device, String cause) throws InterruptedException {
         await(() -> !warnings("cannot connect").isEmpty()
-                && device.partners().toString().contains("last_error"));
+                && device.sync().remotePeers().toString().contains("last_error"));
         Thread.sleep(200);
         assertThat(warnings("cannot connect")).singleElement().asString().contains(cause);
-        await(() -> device.partners().toString().contains(cause));
-        Value.Struct row = device.partners().getFirst();
+        await(() -> device.sync().remotePeers().toString().contains(cause));
+        Value.Struct row = device.sync().remotePeers().getFirst();
         assertThat(row.get("status")).isEqualTo(Value.of("Not Connected"));
         assertThat(warnings("cannot connect").getFirst()).contains(((Value.Text) row.get("address")).value());
         assertThat(warnings("broke the protocol")).isEmpty();
@@ -125,9 +125,10 @@ class ConnectionFailureTest {
         String refusal = MockServer.response("401 No", "{\"error\":{\"description\":\"the token has expired\"}}");
         try (MockServer server = new MockServer(path -> refusal)) {
             OpenDatabase device = open("shop", null);
-            device.startSync(List.of(), List.of(server.url()));
+            device.sync().start(List.of(), List.of(server.url()));
             for (int i = 0; i < 3; i++) {
-                assertThatThrownBy(() -> device.logins().login(ServerAddress.parse(server.url()), "provider", "token"))
+                assertThatThrownBy(() ->
+                                device.sync().logins().login(ServerAddress.parse(server.url()), "provider", "token"))
                         .hasMessageContaining("the token has expired");
             }
             assertReportedOnce(device, "the server refuses the login: the token has expired");
@@ -168,18 +169,22 @@ class ConnectionFailureTest {
         remote.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         device.execute("INSERT INTO orders DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                 .close();
-        remote.startSync(List.of(address), List.of());
-        await(() -> !device.partners().isEmpty()
-                && !device.partners().getFirst().get("last_commit_acked").equals(Value.of(0)));
-        assertThat(device.partners()).singleElement().satisfies(row -> {
+        remote.sync().start(List.of(address), List.of());
+        await(() -> !device.sync().remotePeers().isEmpty()
+                && !device.sync()
+                        .remotePeers()
+                        .getFirst()
+                        .get("last_commit_acked")
+                        .equals(Value.of(0)));
+        assertThat(device.sync().remotePeers()).singleElement().satisfies(row -> {
             assertThat(row.get("_id")).isEqualTo(Value.of(remote.peerKey()));
             assertThat(row.get("last_error")).isEqualTo(Value.NULL);
         });
 
-        remote.stopSync();
+        remote.sync().stop();
         await(() -> warnings("connection refused").size() == 2);
-        await(() -> device.partners().getFirst().get("last_error").equals(Value.of("connection refused")));
-        assertThat(device.partners())
+        await(() -> device.sync().remotePeers().getFirst().get("last_error").equals(Value.of("connection refused")));
+        assertThat(device.sync().remotePeers())
                 .singleElement()
                 .extracting(row -> row.get("address"))
                 .isEqualTo(Value.of(address));

@@ -258,11 +258,11 @@ class TransportThresholdTest {
         try (Tuning.Scope scope = production.install();
                 OpenDatabase asking = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
                 OpenDatabase busy = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
-            asking.askBeforeConnecting((peer, transport, metadata, answer) -> requests.add(answer));
-            asking.startSync(List.of("127.0.0.1:0"), List.of());
-            busy.startSync(List.of(), asking.listening());
+            asking.sync().askBeforeConnecting((peer, transport, metadata, answer) -> requests.add(answer));
+            asking.sync().start(List.of("127.0.0.1:0"), List.of());
+            busy.sync().start(List.of(), asking.sync().listening());
             Consumer<Boolean> request = requests.take();
-            while (!busy.partners().toString().contains(asking.peerKey())) {
+            while (!busy.sync().remotePeers().toString().contains(asking.peerKey())) {
                 Thread.sleep(5);
             }
             for (int i = 0; i < 80; i++) { // a frame for each, while the other side has not decided
@@ -272,7 +272,7 @@ class TransportThresholdTest {
             asking.execute("INSERT INTO c79 DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                     .close();
             request.accept(true);
-            while (!asking.partners().stream()
+            while (!asking.sync().remotePeers().stream()
                     .anyMatch(row -> !row.get("last_commit_acked").equals(Value.of(0)))) {
                 Thread.sleep(5);
             }
@@ -280,8 +280,8 @@ class TransportThresholdTest {
             try (Tuning.Scope impatient =
                             production.with(CONNECTION_APPROVAL_MS, 10).install();
                     LogLines log = new LogLines("io.ibid.core.sync.Dialling")) {
-                busy.stopSync();
-                busy.startSync(List.of(), asking.listening());
+                busy.sync().stop();
+                busy.sync().start(List.of(), asking.sync().listening());
                 log.await("the connection ended during the handshake", 1);
             }
         }

@@ -35,6 +35,6 @@ public final class SyncService {
 
     /** Serves the WebSockets. */
     public WsRouting.Builder sockets() {
-        return WsRouting.builder().endpoint(PATH, () -> new SyncSocket(tokens, clock, database::attach));
+        return WsRouting.builder().endpoint(PATH, () -> new SyncSocket(tokens, clock, database.sync()::attach));
     }
 }

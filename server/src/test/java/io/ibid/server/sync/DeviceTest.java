@@ -70,7 +70,7 @@ class DeviceTest {
     private void serve(String name) {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve(name), "tasks"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", port, KEY, "token"));
-        server.startSync(List.of(), List.of());
+        server.sync().start(List.of(), List.of());
     }
 
     private Ditto app() {

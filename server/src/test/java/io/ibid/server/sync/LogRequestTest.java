@@ -51,7 +51,7 @@ class LogRequestTest {
     void serve() {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "tasks"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", 0, KEY, "token"));
-        server.startSync(List.of("127.0.0.1:0"), List.of());
+        server.sync().start(List.of("127.0.0.1:0"), List.of());
     }
 
     @AfterEach
@@ -78,8 +78,8 @@ class LogRequestTest {
         Ditto ditto = DittoFactory.create(new DittoConfig.Builder("tasks")
                 .persistenceDirectory(directory.resolve(name))
                 .build());
-        ditto.updateTransportConfig(
-                config -> config.connect().addTcpServers(server.listening().getFirst()));
+        ditto.updateTransportConfig(config ->
+                config.connect().addTcpServers(server.sync().listening().getFirst()));
         return started(ditto);
     }
 

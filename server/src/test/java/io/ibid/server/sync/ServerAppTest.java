@@ -47,7 +47,7 @@ class ServerAppTest {
     void open() {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "tasks"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", 0, "a key for these tests", "token"));
-        server.startSync(List.of(), List.of());
+        server.sync().start(List.of(), List.of());
     }
 
     @AfterEach

@@ -48,7 +48,7 @@ class ServerModeTest {
     void open() {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", 0, "a key for these tests", TOKEN));
-        server.startSync(List.of(), List.of());
+        server.sync().start(List.of(), List.of());
     }
 
     @AfterEach

@@ -63,7 +63,7 @@ class SyncOverWebSocketTest {
     void open() {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", 0, "a key for these tests", TOKEN));
-        server.startSync(List.of(), List.of());
+        server.sync().start(List.of(), List.of());
         device = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("device"), "shop"));
     }
 
@@ -103,24 +103,24 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_device_that_logs_in_syncs_both_ways_and_again_after_an_interruption() throws Exception {
-        device.logins().use(address(), Logins.DEVELOPMENT, TOKEN);
+        device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         run(server, "INSERT INTO orders DOCUMENTS ({'_id': 's'})");
         run(device, "INSERT INTO orders DOCUMENTS ({'_id': 'd'})");
-        device.startSync(List.of(), List.of(url()));
+        device.sync().start(List.of(), List.of(url()));
         await(device, "orders", 2);
         await(server, "orders", 2);
-        device.stopSync();
+        device.sync().stop();
         run(server, "INSERT INTO orders DOCUMENTS ({'_id': 'later'})");
-        device.startSync(List.of(), List.of(url()));
+        device.sync().start(List.of(), List.of(url()));
         await(device, "orders", 3);
     }
 
     @Test
     void documents_larger_than_a_frame_pass() throws Exception {
-        device.logins().use(address(), Logins.DEVELOPMENT, TOKEN);
+        device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         device.subscribe("SELECT * FROM big", Value.Struct.EMPTY);
-        device.startSync(List.of(), List.of(url()));
+        device.sync().start(List.of(), List.of(url()));
         for (OpenDatabase from : List.of(server, device)) {
             Value.Struct arguments = Value.Struct.builder(1)
                     .put("text", Value.of("x".repeat(3 << 20)))
@@ -134,38 +134,41 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_wrong_token_is_refused_and_nothing_syncs() throws Exception {
-        assertThatThrownBy(() -> device.logins().login(address(), Logins.DEVELOPMENT, "wrong"))
+        assertThatThrownBy(() -> device.sync().logins().login(address(), Logins.DEVELOPMENT, "wrong"))
                 .isInstanceOf(IbidException.class)
                 .hasMessage("the server refuses the login: the token is not the one of this server")
                 .extracting(e -> ((IbidException) e).code())
                 .isEqualTo(ErrorCode.AUTHENTICATION_FAILED);
-        assertThatThrownBy(() -> device.logins().login(address(), "my-provider", TOKEN))
+        assertThatThrownBy(() -> device.sync().logins().login(address(), "my-provider", TOKEN))
                 .hasMessageContaining("knows no provider \"my-provider\"");
-        device.logins().use(address(), Logins.DEVELOPMENT, "wrong");
+        device.sync().logins().use(address(), Logins.DEVELOPMENT, "wrong");
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         run(device, "INSERT INTO orders DOCUMENTS ({'_id': 'd'})");
-        device.startSync(List.of(), List.of(url()));
+        device.sync().start(List.of(), List.of(url()));
         Thread.sleep(1_500);
         assertThat(count(server, "orders")).isZero();
-        device.logins().use(address(), Logins.DEVELOPMENT, TOKEN);
+        device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         await(server, "orders", 1);
     }
 
     @Test
     void a_login_tells_who_the_user_is_and_how_long_it_lasts() throws IOException {
-        Logins.Login login = device.logins().login(address(), Logins.DEVELOPMENT, TOKEN);
+        Logins.Login login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));
         assertThat(login.toString()).doesNotContain(login.credential());
-        assertThat(device.logins().current(address())).isEqualTo(login);
-        device.logins().forget(address());
-        assertThat(device.logins().current(address())).isNull();
+        assertThat(device.sync().logins().current(address())).isEqualTo(login);
+        device.sync().logins().forget(address());
+        assertThat(device.sync().logins().current(address())).isNull();
     }
 
     @Test
     void the_login_of_another_device_is_no_use() throws Exception {
         String stolen;
         try (OpenDatabase other = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("other"), "shop"))) {
-            stolen = other.logins().login(address(), Logins.DEVELOPMENT, TOKEN).credential();
+            stolen = other.sync()
+                    .logins()
+                    .login(address(), Logins.DEVELOPMENT, TOKEN)
+                    .credential();
         }
         DeviceTokens tokens = new DeviceTokens("shop", server.deviceKeys(), InstantSource.system());
         assertThat(tokens.validUntil(stolen, device.peerKey())).isNull();
@@ -355,8 +358,9 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_server_on_another_machine_is_reached_by_tls_only() {
-        assertThatThrownBy(() ->
-                        device.logins().login(ServerAddress.parse("http://192.0.2.1:4080"), Logins.DEVELOPMENT, TOKEN))
+        assertThatThrownBy(() -> device.sync()
+                        .logins()
+                        .login(ServerAddress.parse("http://192.0.2.1:4080"), Logins.DEVELOPMENT, TOKEN))
                 .isInstanceOf(IbidException.class)
                 .hasMessageContaining("reached by https or wss only");
     }

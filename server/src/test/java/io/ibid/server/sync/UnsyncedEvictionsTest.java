@@ -93,7 +93,7 @@ class UnsyncedEvictionsTest {
         try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
                 HttpServer http = HttpListener.find()
                         .start(server, new HttpOptions("127.0.0.1", port, "a key for these tests", "token"))) {
-            server.startSync(List.of(), List.of());
+            server.sync().start(List.of(), List.of());
             run(server, "INSERT INTO orders DOCUMENTS ({'_id': 'a', 'status': 'OPEN'})");
             try (Ditto till = till(http.port())) {
                 run(till, "CREATE INDEX by_status ON orders (status)");

@@ -1,11 +1,15 @@
 package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.database.Database;
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Transport;
@@ -18,41 +22,97 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
-/** Sync of one open database from outside: ports, addresses, subscriptions, on and off. Any thread but the loop's. */
+/** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl {
+    private static final Logger LOG = Logs.of(SyncControl.class);
+
+    /** STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait for it. */
+    private enum Phase {
+        STOPPED,
+        ACTIVE,
+        CLOSED
+    }
+
     private final Database database;
     private final Loop loop;
     private final Transport transport;
     private final ConnectionGate gate;
-    private final SystemCollection partners;
+    private final Supplier<IbidException> closedError;
+    private final Runnable onStart;
+    private final SystemCollection remotePeers;
+    /** Empty unless ACTIVE. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
+    /** Loop only. */
     private final Set<String> dialled = new LinkedHashSet<>();
-    private boolean active;
 
-    public SyncControl(Database database, Loop loop, Transport transport, ConnectionGate gate) {
+    private Phase phase = Phase.STOPPED;
+
+    /** @param onStart runs after each call of {@link #start} that succeeds */
+    public SyncControl(
+            Database database,
+            Loop loop,
+            Transport transport,
+            ConnectionGate gate,
+            Supplier<IbidException> closedError,
+            Runnable onStart) {
         this.database = database;
         this.loop = loop;
         this.transport = transport;
         this.gate = gate;
-        this.partners = database.sync().systemCollections().stream()
+        this.closedError = closedError;
+        this.onStart = onStart;
+        this.remotePeers = database.sync().systemCollections().stream()
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
                 .orElseThrow();
     }
 
-    /** The rows of {@code system:sync_peers}: what is known of every partner, connected or not. */
-    public List<Value.Struct> partners() {
-        return partners.rows();
+    /** The rows of {@code system:sync_peers}: what is known of every remote peer, connected or not. */
+    public List<Value.Struct> remotePeers() {
+        return remotePeers.rows();
+    }
+
+    /** The logins at servers that are dialled by URL. */
+    public Logins logins() {
+        return transport.logins();
+    }
+
+    /** From now on each connection needs approval before it is used; null allows all. */
+    public void askBeforeConnecting(@Nullable ConnectionQuestion question) {
+        gate.ask(question);
+    }
+
+    /** Records that the application is set up to sync, so that EVICT retains unsynced changes even before sync starts. */
+    public void expectRemotePeer(boolean isServer) {
+        if (isServer) {
+            database.sync().deliveries().expectServer();
+        } else {
+            database.sync().deliveries().expectRemotePeer();
+        }
     }
 
     /**
-     * Opens the ports, then dials. Nothing was sent or received before. No effect while active.
+     * Opens the ports, then dials. Nothing is sent or received before this call. No effect while active.
      *
-     * @throws io.ibid.core.error.IbidException when a port cannot be opened; nothing stays open then
+     * @param listen {@code host:port} to accept remote peers on; port 0 means any free one
+     * @param connect {@code host:port} of remote peers, and URLs of servers (see {@link #logins}), to keep a connection to
+     * @throws IbidException {@code transport/listen-failed}, {@code transport/identity-required} or {@code validation/invalid}, naming the
+     *     address; no port stays open then
      */
-    public synchronized void start(List<String> listen, List<String> connect) {
-        if (active) {
+    public void start(List<String> listen, List<String> connect) {
+        activate(listen, connect);
+        onStart.run();
+    }
+
+    private synchronized void activate(List<String> listen, List<String> connect) {
+        if (phase == Phase.CLOSED) {
+            throw closedError.get();
+        }
+        if (phase == Phase.ACTIVE) {
             return;
         }
         List<String> addresses = normalized(connect);
@@ -62,7 +122,7 @@ public final class SyncControl {
             closeListeners();
             throw e;
         }
-        active = true;
+        phase = Phase.ACTIVE;
         onLoop(() -> {
             dial(addresses);
             database.sync().start();
@@ -70,12 +130,12 @@ public final class SyncControl {
     }
 
     /**
-     * Goes over to other ports and addresses; what stays is not disturbed. No effect while inactive.
+     * Switches to other ports and addresses, without disturbing those that stay. No effect while inactive.
      *
-     * @param failed told of each port and address that cannot be had; the others are
+     * @param failed receives the error of each port or address that cannot be used; the others still take effect
      */
     public synchronized void change(List<String> listen, List<String> connect, Consumer<RuntimeException> failed) {
-        if (!active) {
+        if (phase != Phase.ACTIVE) {
             return;
         }
         for (String address : List.copyOf(listeners.keySet())) {
@@ -111,7 +171,7 @@ public final class SyncControl {
                 .toList();
     }
 
-    /** A connection that something else has accepted. */
+    /** Takes over a connection that was accepted elsewhere, such as by the web server. */
     public void attach(Wire wire) {
         transport.attach(wire, link -> gate.admit(link, database.sync()::accepted));
     }
@@ -150,15 +210,21 @@ public final class SyncControl {
 
     /** Ends all sessions and closes the ports; subscriptions stay for the next start. Idempotent. */
     public synchronized void stop() {
-        if (active) {
-            active = false;
+        if (phase == Phase.ACTIVE) {
+            phase = Phase.STOPPED;
             closeListeners();
             onLoop(() -> database.sync().stop());
         }
     }
 
+    /** Stops sync for good, because the database closes. */
+    public synchronized void close() {
+        stop();
+        phase = Phase.CLOSED;
+    }
+
     public synchronized boolean isActive() {
-        return active;
+        return phase == Phase.ACTIVE;
     }
 
     /** The addresses of the open ports, with the ports that were chosen where 0 was asked for. */
@@ -168,13 +234,15 @@ public final class SyncControl {
                 .toList();
     }
 
-    /** Lets parameters that were set take effect on the sessions, before this returns. */
+    /** Applies changed system parameters to the sessions before it returns. */
     public void parametersChanged() {
         onLoop(database::parametersChanged);
     }
 
-    /** @throws io.ibid.core.error.IbidException {@code query/unsupported} when other peers could not accept the subscription */
-    public Subscription subscribe(SubscriptionQuery query) {
+    /** @throws IbidException {@code query/unsupported} when other peers could not accept the subscription */
+    public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
+        SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
+        query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
         Subscriptions subscriptions = database.sync().subscriptions();
         subscriptions.quota().acquire(query);
         loop.execute(() -> subscriptions.add(query));

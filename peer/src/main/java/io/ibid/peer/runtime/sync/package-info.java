@@ -1,7 +1,7 @@
 /**
- * What an application says of sync: subscriptions, addresses, whom to talk to at all.
+ * The application's control over sync: subscriptions, addresses, and the approval of connections.
  *
- * <p>{@link io.ibid.peer.runtime.sync.SyncControl} hands it to the loop. Called by {@link io.ibid.peer.runtime.OpenDatabase}.
+ * <p>{@link io.ibid.peer.runtime.sync.SyncControl} passes these calls to the loop.
  */
 @NullMarked
 package io.ibid.peer.runtime.sync;

@@ -126,8 +126,8 @@ class RestoredFolderTest {
         try (OpenDatabase other = open(null)) {
             try (OpenDatabase one = open(folder())) {
                 execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'kept', 'n': 1}), ({'_id': 'both', 'n': 1})");
-                other.startSync(List.of(LOOPBACK), List.of());
-                one.startSync(List.of(), other.listening());
+                other.sync().start(List.of(LOOPBACK), List.of());
+                one.sync().start(List.of(), other.sync().listening());
                 await(() -> rows(other), "{\"_id\":\"both\",\"n\":1}", "{\"_id\":\"kept\",\"n\":1}");
             }
             copy(folder(), backup);
@@ -135,7 +135,7 @@ class RestoredFolderTest {
                 execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'after the backup', 'n': 2})");
                 execute(one, "UPDATE c SET n = 2 WHERE _id = 'both'");
                 execute(one, "UPDATE c SET m = 'seen by others' WHERE _id = 'both'");
-                one.startSync(List.of(), other.listening());
+                one.sync().start(List.of(), other.sync().listening());
                 await(
                         () -> rows(other),
                         "{\"_id\":\"after the backup\",\"n\":2}",
@@ -150,7 +150,7 @@ class RestoredFolderTest {
                 execute(one, "UPDATE c SET n = 3 WHERE _id = 'kept'");
                 execute(one, "UPDATE c SET k = 'written after' WHERE _id = 'both'");
                 execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'new', 'n': 3})");
-                one.startSync(List.of(), other.listening());
+                one.sync().start(List.of(), other.sync().listening());
                 for (OpenDatabase database : List.of(one, other)) {
                     await(
                             () -> rows(database),
@@ -178,8 +178,8 @@ class RestoredFolderTest {
         StoreId second = storeId(copy);
         try (OpenDatabase one = open(folder());
                 OpenDatabase other = open(copy)) {
-            one.startSync(List.of(LOOPBACK), List.of());
-            other.startSync(List.of(), one.listening());
+            one.sync().start(List.of(LOOPBACK), List.of());
+            other.sync().start(List.of(), one.sync().listening());
             Thread.sleep(2_000);
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'still writes', 'n': 1})");
         }
@@ -196,13 +196,13 @@ class RestoredFolderTest {
         }
         copy(folder(), copy);
         try (OpenDatabase middle = open(null)) {
-            middle.startSync(List.of(LOOPBACK), List.of());
+            middle.sync().start(List.of(LOOPBACK), List.of());
             // One after the other, for a device key has one link to a partner.
             for (Path folder : List.of(folder(), copy)) {
                 try (OpenDatabase one = open(folder)) {
                     execute(one, "UPDATE c SET " + (folder.equals(copy) ? "x" : "y") + " = 1, n = n + 1");
                     execute(one, "INSERT INTO c DOCUMENTS ({'_id': '" + folder.getFileName() + "', 'n': 1})");
-                    one.startSync(List.of(), middle.listening());
+                    one.sync().start(List.of(), middle.sync().listening());
                     await(
                             () -> rows(middle).stream()
                                     .filter(row ->

@@ -157,16 +157,16 @@ class SalvageTest {
     void a_remote_peer_gives_back_the_lost_commits_and_takes_new_ones() throws Exception {
         try (OpenDatabase other = open(null)) {
             other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-            other.startSync(List.of("127.0.0.1:0"), List.of());
+            other.sync().start(List.of("127.0.0.1:0"), List.of());
             try (OpenDatabase database = open(folder())) {
                 Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': 0, 'n': 0})");
                 for (int i = 1; i < 40; i++) {
                     Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': " + i + ", 'n': 1})");
                     Folders.run(database, "UPDATE c SET n = n + 1 WHERE _id = 0");
                 }
-                database.startSync(List.of(), other.listening());
+                database.sync().start(List.of(), other.sync().listening());
                 awaitRows(other, Folders.run(database, ALL));
-                database.stopSync();
+                database.sync().stop();
                 Folders.copy(store(), temporary.resolve("killed"));
             }
             FileTree.delete(store());
@@ -179,7 +179,7 @@ class SalvageTest {
                 List<String> expected = new ArrayList<>(Folders.run(other, ALL));
                 expected.add("{\"_id\":40,\"n\":2}");
                 database.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-                database.startSync(List.of(), other.listening());
+                database.sync().start(List.of(), other.sync().listening());
                 awaitRows(database, expected);
                 awaitRows(other, expected);
             }
