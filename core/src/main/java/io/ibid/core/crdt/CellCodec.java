@@ -57,7 +57,7 @@ public final class CellCodec {
             return Cell.TOMB;
         }
         if (kind != key.rank()) {
-            throw new MalformedException("cell of kind " + kind + " in slot " + key);
+            throw new MalformedException("invalid cell kind " + kind + " in slot " + key);
         }
         if (key.type() == null) {
             return Cell.EXISTS;
@@ -68,7 +68,7 @@ public final class CellCodec {
                 if (Cbor.read(in) instanceof Value.Struct token) {
                     yield new Cell.Attachment(token);
                 }
-                throw new MalformedException("an attachment token that is no object, in slot " + key);
+                throw new MalformedException("the attachment token is not an object in slot " + key);
             }
             case COUNTER -> new Cell.Counter(dots.read(in), in.zigzag(), in.zigzag());
             case PN_COUNTER -> {
@@ -77,7 +77,7 @@ public final class CellCodec {
                         || (increment instanceof Value.Float number && Double.isFinite(number.value()))) {
                     yield new Cell.PnCounter(increment);
                 }
-                throw new MalformedException("a PN counter that is no finite number, in slot " + key);
+                throw new MalformedException("the PN counter is not a finite number in slot " + key);
             }
             case MAP -> Cell.MAP_MARKER;
         };

@@ -67,38 +67,40 @@ public record Delta(
      * @throws MalformedException naming what is wrong
      */
     public Delta requireValid() {
-        require(!vv.isEmpty(), "a delta of no events");
-        require(reap.isAtMost(vv), "reaped events that are not in the version vector");
-        require(floor.isAtMost(vv), "a floor that is not in the version vector");
-        require(complete ? floor.isEmpty() : reap.isAtMost(floor), "a floor that does not fit the reaped events");
+        require(!vv.isEmpty(), "a delta has no events");
+        require(reap.isAtMost(vv), "a delta's reaped events are not in its version vector");
+        require(floor.isAtMost(vv), "a delta's floor is not in its version vector");
+        require(complete ? floor.isEmpty() : reap.isAtMost(floor), "a delta's floor does not match its reaped events");
         epochs.forEach((path, epoch) -> {
             require(
                     path.depth() > 0 && !StoreThreshold.FIELD_PATH_KEYS.isExceededBy(path.depth()),
-                    "an epoch at a path of " + path.depth() + " keys");
-            require(epoch.hlc() != 0 && vv.covers(epoch), "a counter epoch that is not in the version vector");
+                    "a delta has a counter epoch at a path of " + path.depth() + " keys");
+            require(epoch.hlc() != 0 && vv.covers(epoch), "a delta's counter epoch is not in its version vector");
         });
         for (int i = 0; i < slots.size(); i++) {
             requireValid(slots.key(i), slots.slot(i));
         }
-        require(hint == null || hint.isValid(), "a routing hint that is too long or holds more than scalars");
+        require(hint == null || hint.isValid(), "a delta's routing hint is too long or has a non-scalar value");
         return this;
     }
 
     private void requireValid(SlotKey key, Slot slot) {
         require(
                 !StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth()),
-                "a slot at a path of " + key.path().depth() + " keys");
+                "a delta has a slot at a path of " + key.path().depth() + " keys");
         for (int i = 0; i < slot.size(); i++) {
             Cell cell = slot.cell(i);
-            require(slot.dot(i).hlc() != 0 && vv.covers(slot.dot(i)), "a cell whose dot is not in the version vector");
+            require(
+                    slot.dot(i).hlc() != 0 && vv.covers(slot.dot(i)),
+                    "the dot of a delta's cell is not in its version vector");
             require(
                     cell instanceof Cell.Tomb || cell.rank() == key.rank(),
-                    "a cell that does not belong into its slot");
+                    "a delta's cell does not match the type of its slot");
             require(
                     !(cell instanceof Cell.Counter counter)
                             || counter.epoch().equals(Dot.ZERO)
                             || vv.covers(counter.epoch()),
-                    "a counter epoch that is not in the version vector");
+                    "a delta's counter epoch is not in its version vector");
         }
     }
 

@@ -94,7 +94,7 @@ public final class DeltaCodec {
     public static Delta read(ByteReader in) {
         int flags = in.u8();
         if (flags > (COMPLETE | HINT)) {
-            throw new MalformedException("unknown flags " + flags + " of a delta");
+            throw new MalformedException("unknown delta flags " + flags);
         }
         try {
             boolean complete = (flags & COMPLETE) != 0;
@@ -108,7 +108,7 @@ public final class DeltaCodec {
             return new Delta(vv, reap, epochs, slots, complete, floor, hint).requireValid();
         } catch (IllegalArgumentException e) {
             // The constructors of sorted things refuse what is not sorted.
-            throw new MalformedException("a delta that is out of order: " + e.getMessage());
+            throw new MalformedException("a delta is out of order: " + e.getMessage());
         }
     }
 
@@ -133,7 +133,7 @@ public final class DeltaCodec {
         for (int i = 0; i < size; i++) {
             Path path = CellCodec.readPath(in);
             if (!epochs.isEmpty() && epochs.lastKey().compareTo(path) >= 0) {
-                throw new MalformedException("counter epochs that are out of order");
+                throw new MalformedException("counter epochs are out of order");
             }
             epochs.put(path, dots.read(in));
         }
@@ -165,6 +165,6 @@ public final class DeltaCodec {
         if (Cbor.read(in) instanceof Value.Struct fields) {
             return new Hint(fields);
         }
-        throw new MalformedException("a routing hint that is no object");
+        throw new MalformedException("the routing hint is not an object");
     }
 }

@@ -57,7 +57,7 @@ public interface DotCodec {
                 }
                 long distance = in.varint();
                 if (Long.compareUnsigned(distance, vv.hlc(index)) >= 0) {
-                    throw new MalformedException("a dot before the beginning of time");
+                    throw new MalformedException("a dot has a timestamp before the epoch");
                 }
                 long hlc = vv.hlc(index) - distance;
                 // Neighbours mostly share their event: let them share the object as well.

@@ -128,7 +128,8 @@ public final class HybridClock {
     private static long successor(long hlc) {
         if (hlc == -1) {
             throw new IbidException(
-                    ErrorCode.STORE_CRDT, "no time is left after the year 10889: the clock or the document is broken");
+                    ErrorCode.STORE_CRDT,
+                    "cannot create a timestamp after the year 10889: the system clock is wrong or the document is corrupt");
         }
         return hlc + 1;
     }

@@ -170,7 +170,7 @@ public final class VersionVector {
         try {
             return ofSorted(actors, hlcs);
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("a version vector that is out of order or holds a time of 0");
+            throw new MalformedException("a version vector is out of order or has a timestamp of 0");
         }
     }
 

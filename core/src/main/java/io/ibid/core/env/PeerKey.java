@@ -50,7 +50,7 @@ public final class PeerKey implements Comparable<PeerKey> {
     }
 
     private static IbidException invalid(String text) {
-        return new IbidException(ErrorCode.VALIDATION, "\"" + text + "\" is no peer key");
+        return new IbidException(ErrorCode.VALIDATION, "invalid peer key \"" + text + "\"");
     }
 
     /** A new array. */

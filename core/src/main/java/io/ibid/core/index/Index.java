@@ -126,12 +126,12 @@ public final class Index {
                 names.add(in.text());
             }
             if (names.isEmpty()) {
-                throw new MalformedException("An index key without a name");
+                throw new MalformedException("An index key has no name");
             }
             keys.add(new IndexShape.Key(new Path(names), descending));
         }
         if (keys.isEmpty()) {
-            throw new MalformedException("An index without keys");
+            throw new MalformedException("An index has no keys");
         }
         State state = switch (in.varint(DROPPED)) {
             case READY -> new Ready();

@@ -20,8 +20,8 @@ final class ArgumentSize {
             if (QueryThreshold.ARGUMENT_BYTES.isExceededBy(bytes)) {
                 throw new IbidException(
                         ErrorCode.QUERY_ARGUMENTS_INVALID,
-                        "The arguments take " + bytes + " bytes, and the limit is "
-                                + QueryThreshold.ARGUMENT_BYTES.intValue() + " bytes for one statement");
+                        "The arguments are " + bytes + " bytes long; the limit is "
+                                + QueryThreshold.ARGUMENT_BYTES.intValue() + " bytes per statement");
             }
         }
     }

@@ -24,8 +24,8 @@ final class FilterLimits implements Limits {
         if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps)) {
             throw new IbidException(
                     ErrorCode.QUERY_EXECUTION,
-                    "a condition takes more than " + QueryThreshold.FILTER_STEPS.intValue()
-                            + " steps for one document");
+                    "evaluating the condition exceeds the limit of " + QueryThreshold.FILTER_STEPS.intValue()
+                            + " steps per document; simplify it");
         }
     }
 

@@ -30,7 +30,10 @@ public record RemoteQuery(Statement peers, Statement question) {
     public static RemoteQuery prepare(String text, StatementOptions options) {
         if (!(Parser.parse(text) instanceof Command.RemoteQuery remote)) {
             throw QueryException.at(
-                    QUERY_UNSUPPORTED, "only SYNC CONTEXT (PEERS WHERE condition) SELECT is answered here", text, 0);
+                    QUERY_UNSUPPORTED,
+                    "a remote query must have the form SYNC CONTEXT (PEERS WHERE condition) SELECT",
+                    text,
+                    0);
         }
         int at = remote.at();
         Command.FromTerm from = new Command.FromTerm(

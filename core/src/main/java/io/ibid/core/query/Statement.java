@@ -314,7 +314,8 @@ public final class Statement {
      */
     public void requireObservable() {
         if (kind != StatementKind.SELECT) {
-            throw QueryException.at(QUERY_UNSUPPORTED, kind.text() + " cannot be observed, only SELECT can", text, 0);
+            throw QueryException.at(
+                    QUERY_UNSUPPORTED, kind.text() + " cannot be observed; an observer needs a SELECT", text, 0);
         }
     }
 }

@@ -123,8 +123,8 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
             boolean hasMoved = place != null && !fits && !ablation.has(Ablation.Switch.NOCOPY);
             if (hasMoved) {
                 LOG.warn(
-                        "The store of the database {} was restored or copied: it goes on under a new store id, and its partners"
-                                + " offer it everything anew",
+                        "The store of database {} was restored or copied. It continues under a new store id, and remote peers will"
+                                + " offer it all their documents again",
                         identity.databaseId());
             }
             boolean isAnother = hasMoved || !found.belongsTo(identity.devicePublicKey());

@@ -58,11 +58,11 @@ final class BinaryLayout {
 
     static int tagByte(byte[] bytes, int at, int limit) {
         if (at >= limit) {
-            throw damaged("a value without a tag", at);
+            throw damaged("missing value tag", at);
         }
         int tag = bytes[at];
         if ((tag & TAG_MASK) >= Tag.BY_NUMBER.length) {
-            throw damaged("the tag 0x" + Integer.toHexString(tag & 0xff), at);
+            throw damaged("unknown tag 0x" + Integer.toHexString(tag & 0xff), at);
         }
         return tag;
     }
@@ -90,7 +90,7 @@ final class BinaryLayout {
         long head = number(bytes, at + 1, limit);
         int width = (bytes[at] >> WIDTH_SHIFT) & 3;
         if (width == 3 || ((head & 0xffffffffL) << width) > limit - start(head)) {
-            throw damaged("a table of entries", at);
+            throw damaged("invalid entry table", at);
         }
         return head;
     }
@@ -101,7 +101,7 @@ final class BinaryLayout {
         int from = index == 0 ? 0 : end(bytes, table, width, index - 1);
         int to = end(bytes, table, width, index);
         if (from < 0 || to <= from || to > limit - entries) {
-            throw damaged("the end of entry " + index, table);
+            throw damaged("invalid end of entry " + index, table);
         }
         return range(entries + from, entries + to);
     }
@@ -132,7 +132,7 @@ final class BinaryLayout {
             int nameStart = start(nameHead);
             int length = (int) nameHead;
             if (length > end - nameStart) {
-                throw damaged("the name of entry " + middle, start(entry));
+                throw damaged("invalid name of entry " + middle, start(entry));
             }
             int order = Utf8.compare(bytes, nameStart, length, name);
             if (order == 0) {
@@ -167,7 +167,7 @@ final class BinaryLayout {
             case PN_COUNTER, ATTACHMENT -> {
                 Tag inner = Tag.BY_NUMBER[tagByte(bytes, at + 1, limit) & TAG_MASK];
                 if (inner != Tag.STRUCT && inner != Tag.INT && inner != Tag.FLOAT) {
-                    throw damaged("the kind of a " + Tag.BY_NUMBER[tag & TAG_MASK], at);
+                    throw damaged("invalid kind of " + Tag.BY_NUMBER[tag & TAG_MASK], at);
                 }
                 yield valueEnd(bytes, at + 1, limit);
             }
@@ -181,7 +181,7 @@ final class BinaryLayout {
             }
         };
         if (end > limit || end <= at) {
-            throw damaged("the end of a value", at);
+            throw damaged("invalid end of a value", at);
         }
         return (int) end;
     }

@@ -158,7 +158,7 @@ final class BinaryReader {
     private int entryEnd(int entries, int table, int width, int i, int limit) {
         int end = BinaryLayout.end(bytes, table, width, i);
         if (end < 0 || end > limit - entries || entries + end <= at) {
-            throw BinaryLayout.damaged("the end of entry " + i, table);
+            throw BinaryLayout.damaged("invalid end of entry " + i, table);
         }
         return entries + end;
     }
@@ -181,7 +181,7 @@ final class BinaryReader {
     private void inner(int limit, Tag one, Tag other) {
         int tag = BinaryLayout.tagByte(bytes, at, limit) & BinaryLayout.TAG_MASK;
         if (tag != one.ordinal() && tag != other.ordinal()) {
-            throw BinaryLayout.damaged("the kind of a typed value", at);
+            throw BinaryLayout.damaged("invalid kind of a typed value", at);
         }
     }
 
@@ -190,7 +190,7 @@ final class BinaryReader {
         at = BinaryLayout.start(head);
         int length = (int) head;
         if (length > limit - at) {
-            throw BinaryLayout.damaged("a length of " + length, at);
+            throw BinaryLayout.damaged("invalid length " + length, at);
         }
         return length;
     }
@@ -218,7 +218,7 @@ final class BinaryReader {
 
     private void expectEnd(int limit) {
         if (at != limit) {
-            throw BinaryLayout.damaged("a value of another length than its entry", at);
+            throw BinaryLayout.damaged("value length differs from its entry", at);
         }
     }
 }

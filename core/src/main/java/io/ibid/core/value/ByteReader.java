@@ -54,7 +54,7 @@ public final class ByteReader {
             value |= (next & 0x7fL) << shift;
             if (next < 0x80) {
                 if (next == 0 && shift > 0) {
-                    throw new MalformedException("A number in a longer form than needed at byte " + (position - 1));
+                    throw new MalformedException("Non-minimal varint at byte " + (position - 1));
                 }
                 if (shift == 63 && next > 1) {
                     break;
@@ -62,7 +62,7 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new MalformedException("A number beyond 64 bits at byte " + (position - 1));
+        throw new MalformedException("Varint longer than 64 bits at byte " + (position - 1));
     }
 
     public long zigzag() {
@@ -88,7 +88,7 @@ public final class ByteReader {
         long value = varint();
         if (value < 0 || value > max) {
             throw new MalformedException(
-                    "The number " + Long.toUnsignedString(value) + " where at most " + max + " may be");
+                    "The number " + Long.toUnsignedString(value) + " exceeds the maximum of " + max);
         }
         return (int) value;
     }
@@ -151,7 +151,7 @@ public final class ByteReader {
     /** Refuses input that goes on. */
     public void expectEnd() {
         if (position != end) {
-            throw new MalformedException(remaining() + " bytes too many at the end");
+            throw new MalformedException(remaining() + " unexpected bytes at the end");
         }
     }
 
@@ -172,6 +172,6 @@ public final class ByteReader {
 
     private MalformedException over(int length) {
         return new MalformedException(
-                "Cut off: " + length + " bytes wanted at byte " + position + ", " + remaining() + " left");
+                "Truncated input: " + length + " bytes needed at byte " + position + ", " + remaining() + " left");
     }
 }

@@ -245,7 +245,7 @@ public final class ByteWriter {
     private void grow(int length) {
         long needed = (long) size + length;
         if (needed > Integer.MAX_VALUE - 16) {
-            throw new MalformedException("An encoding of more than 2 GiB");
+            throw new MalformedException("The encoded value exceeds 2 GiB");
         }
         // The slack keeps a few bytes behind one large value from doubling the buffer.
         long wanted = Math.max(needed + needed / 64, buffer.length * 2L);

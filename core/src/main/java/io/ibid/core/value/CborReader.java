@@ -64,19 +64,19 @@ final class CborReader {
             case CborWriter.FLOAT64 -> twice(in.fixed64());
             case CborWriter.UNDEFINED -> {
                 if (canonical) {
-                    throw malformed("The value undefined");
+                    throw malformed("Unsupported value undefined");
                 }
                 yield Value.NULL;
             }
-            case CborWriter.BREAK -> throw malformed("A break outside an indefinite length");
-            default -> throw malformed("The simple value 0x" + Integer.toHexString(initial));
+            case CborWriter.BREAK -> throw malformed("Break code outside an indefinite-length item");
+            default -> throw malformed("Unsupported simple value 0x" + Integer.toHexString(initial));
         };
     }
 
     private Value half(short bits) {
         float value = Float.float16ToFloat(bits);
         if (canonical && Float.isNaN(value) && bits != 0x7e00) {
-            throw malformed("A NaN that is not the canonical one");
+            throw malformed("Non-canonical NaN");
         }
         return Value.of((double) value);
     }
@@ -84,7 +84,7 @@ final class CborReader {
     private Value single(int bits) {
         float value = Float.intBitsToFloat(bits);
         if (canonical && (Float.isNaN(value) || Float.float16ToFloat(Float.floatToFloat16(value)) == value)) {
-            throw malformed("A float in a longer form than needed");
+            throw malformed("Non-minimal float encoding");
         }
         return Value.of((double) value);
     }
@@ -92,7 +92,7 @@ final class CborReader {
     private Value twice(long bits) {
         double value = Double.longBitsToDouble(bits);
         if (canonical && (Double.isNaN(value) || (float) value == value)) {
-            throw malformed("A float in a longer form than needed");
+            throw malformed("Non-minimal float encoding");
         }
         return Value.of(value);
     }
@@ -120,10 +120,10 @@ final class CborReader {
                 argument = in.fixed64();
                 smallest = 1L << 32;
             }
-            default -> throw malformed("The length code " + info);
+            default -> throw malformed("Invalid length code " + info);
         }
         if (canonical && Long.compareUnsigned(argument, smallest) < 0) {
-            throw malformed("A number in a longer form than needed");
+            throw malformed("Non-minimal number encoding");
         }
         return argument;
     }
@@ -160,7 +160,7 @@ final class CborReader {
         ByteWriter whole = new ByteWriter();
         for (int initial = in.u8(); initial != CborWriter.BREAK; initial = in.u8()) {
             if (initial >> 5 != major || (initial & 0x1f) == INDEFINITE) {
-                throw malformed("A chunk of another kind");
+                throw malformed("String chunk of the wrong type");
             }
             int length = length(initial & 0x1f, 1);
             if (major == CborWriter.TEXT) {
@@ -204,7 +204,7 @@ final class CborReader {
             int start = in.position();
             int initial = in.u8();
             if (initial >> 5 != CborWriter.TEXT) {
-                throw malformed("A key that is no text");
+                throw malformed("Non-string map key");
             }
             String name = name(initial & 0x1f);
             if (canonical
@@ -224,7 +224,7 @@ final class CborReader {
 
     private void indefinite() {
         if (canonical) {
-            throw malformed("An indefinite length");
+            throw malformed("Non-canonical indefinite length");
         }
     }
 

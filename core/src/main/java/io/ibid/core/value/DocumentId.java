@@ -89,7 +89,7 @@ public final class DocumentId implements Comparable<DocumentId> {
     private static @Nullable String problem(int length) {
         return !QueryThreshold.DOCUMENT_ID_BYTES.isExceededBy(length)
                 ? null
-                : "The document ID takes " + length + " bytes and exceeds the limit of "
+                : "The document ID is " + length + " bytes long and exceeds the limit of "
                         + QueryThreshold.DOCUMENT_ID_BYTES.value() + " bytes";
     }
 

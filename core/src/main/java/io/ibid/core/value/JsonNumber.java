@@ -49,7 +49,7 @@ final class JsonNumber {
         }
         boolean zero = is('0');
         if (!digits()) {
-            return refused("no digit");
+            return refused("expected a digit");
         }
         if (zero && digitCount > 1) {
             at = start;
@@ -62,7 +62,7 @@ final class JsonNumber {
         if (is('.')) {
             at++;
             if (!digits()) {
-                return refused("no digit behind the point");
+                return refused("expected a digit after the decimal point");
             }
         }
         int power = whole - digitCount;
@@ -79,7 +79,7 @@ final class JsonNumber {
                 at++;
             }
             if (at == first) {
-                return refused("no digit in the exponent");
+                return refused("expected a digit in the exponent");
             }
             if (at - first > EXPONENT_DIGITS_MAX) {
                 return parsed();

@@ -39,7 +39,7 @@ final class JsonReader {
         }
         Value value = value(first, 0);
         if (next() >= 0) {
-            throw error("text behind the value", at);
+            throw error("unexpected text after the value", at);
         }
         return value;
     }
@@ -109,7 +109,7 @@ final class JsonReader {
             elements.add(value(next(), inner));
             int separator = next();
             if (separator != ',' && separator != ']') {
-                throw error("neither ',' nor ']' behind an element", at);
+                throw error("expected ',' or ']' after an element", at);
             }
             at++;
             if (separator == ']') {
@@ -128,17 +128,17 @@ final class JsonReader {
         Value.Struct.Builder fields = Value.Struct.builder();
         while (true) {
             if (next() != '"') {
-                throw error("no name in quotes", at);
+                throw error("expected a field name in quotes", at);
             }
             String name = string(true);
             if (next() != ':') {
-                throw error("no ':' behind a name", at);
+                throw error("expected ':' after a field name", at);
             }
             at++;
             fields.put(name, value(next(), inner));
             int separator = next();
             if (separator != ',' && separator != '}') {
-                throw error("neither ',' nor '}' behind a field", at);
+                throw error("expected ',' or '}' after a field", at);
             }
             at++;
             if (separator == '}') {
@@ -169,7 +169,7 @@ final class JsonReader {
                 i++;
             }
         }
-        throw error("a string without an end", end);
+        throw error("unterminated string", end);
     }
 
     /** The length of what stands at a byte that is not printable ASCII. */
@@ -202,7 +202,7 @@ final class JsonReader {
                 i += length;
             }
         }
-        throw error("a string without an end", end);
+        throw error("unterminated string", end);
     }
 
     /** Appends what an escape stands for, and returns the position behind it. */

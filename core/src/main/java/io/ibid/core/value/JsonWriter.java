@@ -118,7 +118,7 @@ final class JsonWriter {
         }
         int invalid = Utf8.firstInvalid(bytes, offset, offset + length);
         if (invalid >= 0) {
-            throw new MalformedException("Invalid UTF-8 at byte " + (invalid - offset) + " of a text");
+            throw new MalformedException("Invalid UTF-8 at byte " + (invalid - offset) + " of a string");
         }
         escaped(out, bytes, offset, length);
     }

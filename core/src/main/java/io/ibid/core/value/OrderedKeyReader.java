@@ -115,7 +115,7 @@ final class OrderedKeyReader {
             case OrderedKeyWriter.NULL -> Value.NULL;
             default ->
                 throw new MalformedException(
-                        "The tag 0x" + Integer.toHexString(tag) + " in a key, before byte " + in.position());
+                        "Unknown tag 0x" + Integer.toHexString(tag) + " in a key, before byte " + in.position());
         };
     }
 
@@ -132,7 +132,7 @@ final class OrderedKeyReader {
         String before = null;
         for (int tag = in.u8(); tag != OrderedKeyWriter.END; tag = in.u8()) {
             if (tag != OrderedKeyWriter.TEXT) {
-                throw new MalformedException("A name that is no text in a key, before byte " + in.position());
+                throw new MalformedException("Non-string field name in a key, before byte " + in.position());
             }
             String name = text();
             if (before != null && ValueOrder.compareKeys(before, name) >= 0) {
@@ -175,7 +175,7 @@ final class OrderedKeyReader {
             if (next == OrderedKeyWriter.ESCAPE) {
                 next = in.u8() - 1;
                 if (next < 0 || next > OrderedKeyWriter.ESCAPE) {
-                    throw new MalformedException("A wrong escape in a key, before byte " + in.position());
+                    throw new MalformedException("Invalid escape in a key, before byte " + in.position());
                 }
             }
             bytes.u8(next);
@@ -221,7 +221,7 @@ final class OrderedKeyReader {
                 case OrderedKeyWriter.ZERO_INTEGER -> number;
                 case OrderedKeyWriter.ZERO_FLOAT -> Value.of(0.0);
                 case OrderedKeyWriter.ZERO_NEGATIVE_FLOAT -> Value.of(-0.0);
-                default -> throw new MalformedException("A wrong kind of zero in a key");
+                default -> throw new MalformedException("Invalid kind of zero in a key");
             };
         }
 
@@ -234,7 +234,7 @@ final class OrderedKeyReader {
         void expectEnd() {
             while ((position & 7) != 0) {
                 if (next() != 0) {
-                    throw new MalformedException("Bits too many at the end of a key");
+                    throw new MalformedException("Unexpected bits at the end of a key");
                 }
             }
         }

@@ -67,7 +67,7 @@ final class OrderedNumber {
             int group = next >> 1;
             boolean more = (next & 1) != 0;
             if ((!more && group == 0) || (i == GROUPS_MAX - 1 && (more || (group & 3) != 0))) {
-                throw new MalformedException("A number in a form that no number has, before byte " + in.position());
+                throw new MalformedException("Invalid number encoding, before byte " + in.position());
             }
             if (i == 0) {
                 exponent = group << 4;

@@ -37,7 +37,7 @@ public final class OrderedTuple {
         for (boolean inverted : descending) {
             int end = end(key, start, inverted);
             if (end < 0) {
-                throw new MalformedException("A key with the beginning of a value only");
+                throw new MalformedException("A key has an incomplete value");
             }
             if (inverted) {
                 bytes = bytes == key ? key.clone() : bytes;
@@ -86,7 +86,7 @@ public final class OrderedTuple {
                 case OrderedKeyWriter.STRUCT -> struct(start + 1, Nesting.enter(depth));
                 default ->
                     throw new MalformedException(
-                            "The tag 0x" + Integer.toHexString(at(start)) + " in a key, at byte " + start);
+                            "Unknown tag 0x" + Integer.toHexString(at(start)) + " in a key, at byte " + start);
             };
         }
 
@@ -119,7 +119,7 @@ public final class OrderedTuple {
             int at = start;
             while (at >= 0 && at < limit && at(at) != OrderedKeyWriter.END) {
                 if (at(at) != OrderedKeyWriter.TEXT) {
-                    throw new MalformedException("A name that is no text in a key, at byte " + at);
+                    throw new MalformedException("Non-string field name in a key, at byte " + at);
                 }
                 at = text(at + 1);
                 at = at < 0 ? CUT : end(at, depth);

@@ -42,7 +42,7 @@ final class Utf8 {
         }
         int invalid = firstInvalid(bytes, offset, offset + length);
         if (invalid >= 0) {
-            throw new MalformedException("Invalid UTF-8 at byte " + (invalid - offset) + " of a text");
+            throw new MalformedException("Invalid UTF-8 at byte " + (invalid - offset) + " of a string");
         }
         return new String(bytes, offset, length, StandardCharsets.UTF_8);
     }
@@ -178,7 +178,7 @@ final class Utf8 {
     private static int pair(String text, int index) {
         int point = text.codePointAt(index);
         if (point < Character.MIN_SUPPLEMENTARY_CODE_POINT) {
-            throw new MalformedException("Lone surrogate at character " + index + " of a text");
+            throw new MalformedException("Lone surrogate at character " + index + " of a string");
         }
         return point;
     }

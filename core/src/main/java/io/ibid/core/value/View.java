@@ -80,7 +80,7 @@ public final class View {
             case ATTACHMENT -> {
                 int token = BinaryLayout.tagByte(bytes, start + 1, limit) & BinaryLayout.TAG_MASK;
                 if (token != Tag.STRUCT.ordinal()) {
-                    throw BinaryLayout.damaged("the kind of an attachment", start);
+                    throw BinaryLayout.damaged("invalid attachment kind", start);
                 }
                 yield start + 1;
             }
@@ -177,7 +177,7 @@ public final class View {
         int from = BinaryLayout.start(head);
         int length = (int) head;
         if (length >= BinaryLayout.end(entry) - from) {
-            throw BinaryLayout.damaged("the name of an entry", BinaryLayout.start(entry));
+            throw BinaryLayout.damaged("invalid entry name", BinaryLayout.start(entry));
         }
         return BinaryLayout.range(from, from + length);
     }
@@ -262,7 +262,7 @@ public final class View {
         int from = BinaryLayout.start(head);
         int length = (int) head;
         if (length > limit - from) {
-            throw BinaryLayout.damaged("a length of " + length, start);
+            throw BinaryLayout.damaged("invalid length " + length, start);
         }
         return BinaryLayout.range(from, from + length);
     }

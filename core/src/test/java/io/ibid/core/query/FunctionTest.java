@@ -294,10 +294,10 @@ class FunctionTest {
     void a_wrong_type_is_counted_in_a_warning() {
         dql.with("c", "[{\"_id\":\"1\",\"n\":1},{\"_id\":\"2\",\"n\":\"A\"},{\"_id\":\"3\",\"n\":2}]");
         assertThat(dql.warnings("SELECT lower(n) AS l FROM c", "{}"))
-                .containsExactly("lower met a value of the wrong type and gave MISSING 2 times");
+                .containsExactly("lower got a value of the wrong type and returned MISSING 2 times");
         assertThat(dql.warnings("SELECT lower(1) AS l FROM c", "{}"))
-                .containsExactly("lower met a value of the wrong type and gave MISSING once");
+                .containsExactly("lower got a value of the wrong type and returned MISSING once");
         assertThat(dql.warnings("SELECT date_part('2026-03-15', 'day') AS d FROM c LIMIT 1", "{}"))
-                .containsExactly("date_part met a date without a zone and gave MISSING once");
+                .containsExactly("date_part got a date without a time zone and returned MISSING once");
     }
 }

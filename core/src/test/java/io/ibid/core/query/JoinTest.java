@@ -254,12 +254,12 @@ class JoinTest {
     @Test
     void what_makes_no_sense_is_refused_by_name() {
         Table.check("""
-                SELECT * FROM a JOIN a ON a.x = a.y => query/evaluation Query failed: `two collections are called a; give one of them another name with AS` (line 1, column 22)
-                SELECT * FROM a x JOIN b AS x ON x.a = x.b => query/evaluation Query failed: `two collections are called x; give one of them another name with AS` (line 1, column 24)
-                SELECT * FROM a JOIN b ON b.x = c.y JOIN c ON c._id = a._id => query/evaluation Query failed: `c is joined later, so there is no row of it here` (line 1, column 33)
+                SELECT * FROM a JOIN a ON a.x = a.y => query/evaluation Query failed: `two collections are named a; give one of them an alias with AS` (line 1, column 22)
+                SELECT * FROM a x JOIN b AS x ON x.a = x.b => query/evaluation Query failed: `two collections are named x; give one of them an alias with AS` (line 1, column 24)
+                SELECT * FROM a JOIN b ON b.x = c.y JOIN c ON c._id = a._id => query/evaluation Query failed: `c cannot be referenced here, because it is joined later` (line 1, column 33)
                 SELECT * FROM a JOIN b ON b._id = a.x RIGHT JOIN c ON c._id = a.x => query/unsupported RIGHT OUTER join that isn't the first join is not supported (line 1, column 39)
                 SELECT d.* FROM a JOIN b ON b._id = a.x => query/evaluation Query failed: `unknown alias 'd', did you mean 'a'?` (line 1, column 8)
-                SELECT * FROM a JOIN b ON COUNT(*) > 1 => query/evaluation Query failed: `COUNT is an aggregate and cannot stand in ON` (line 1, column 27)
+                SELECT * FROM a JOIN b ON COUNT(*) > 1 => query/evaluation Query failed: `COUNT is an aggregate and is not allowed in ON` (line 1, column 27)
                 """, statement -> dql.error(statement).lines().findFirst().orElseThrow());
         StringBuilder joins = new StringBuilder("SELECT * FROM t0");
         for (int i = 1; i <= 10; i++) {

@@ -69,7 +69,7 @@ class LimitsTest {
                 .isInstanceOfSatisfying(
                         IbidException.class,
                         refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.QUERY_ARGUMENTS_INVALID))
-                .hasMessage("The arguments take 16777217 bytes, and the limit is 16777216 bytes for one statement");
+                .hasMessage("The arguments are 16777217 bytes long; the limit is 16777216 bytes per statement");
     }
 
     private static Value.Struct text(String text) {
@@ -243,14 +243,14 @@ class LimitsTest {
     void patterns_that_would_compile_to_giants_are_refused() {
         Assertions.assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
             assertThat(dql.error("SELECT regexp_like('a', '((a{1000}){1000}){1000}')"))
-                    .contains("is no pattern");
+                    .contains("invalid pattern");
             assertThat(dql.error("SELECT regexp_like('a', '(?:[^]{x]{9}\\\\{5\\\\pL{90}\\\\x{10FFFF}{100}){5}')"))
-                    .contains("is no pattern");
+                    .contains("invalid pattern");
             assertThat(dql.value("regexp_like('aaa', '^[a]{3}\\\\x{10FFFF}*(?:a{2,5}){0,20}$')"))
                     .isEqualTo("true");
-            assertThat(dql.error("SELECT 'a' LIKE '" + "%a".repeat(3000) + "'")).contains("is no pattern");
+            assertThat(dql.error("SELECT 'a' LIKE '" + "%a".repeat(3000) + "'")).contains("invalid pattern");
             assertThat(dql.error("SELECT 'a' SIMILAR TO '((a{1000}){1000}){1000}'"))
-                    .contains("is no pattern");
+                    .contains("invalid pattern");
         });
     }
 

@@ -177,7 +177,7 @@ class LiveSelectTest {
     @Test
     void what_cannot_be_observed_is_refused_at_once() {
         assertThatThrownBy(() -> select("DELETE FROM c", "{}"))
-                .hasMessageStartingWith("DELETE cannot be observed, only SELECT can (line 1, column 1)");
+                .hasMessageStartingWith("DELETE cannot be observed; an observer needs a SELECT (line 1, column 1)");
         assertThatThrownBy(() -> select("SELECT * FROM c WHERE a = :a", "{}"))
                 .hasMessageStartingWith("Parameter a was not provided");
         assertThatThrownBy(() -> select("SELECT * FROM c LIMIT :n", "{\"n\":-1}"))

@@ -96,7 +96,7 @@ class MutationTest {
                 .contains("Expected an object or an array of objects, found 1");
         assertThat(dql.error("INSERT INTO c DOCUMENTS (deserialize_json('{'))")).contains("found MISSING");
         assertThat(dql.error("INSERT INTO c DOCUMENTS ({'a': b})"))
-                .contains("b is a field, and in DOCUMENTS there is no document` (line 1, column 32)");
+                .contains("b is a field reference, but DOCUMENTS has no document to read it from` (line 1, column 32)");
         assertThat(dql.error("INSERT INTO c INITIAL DOCUMENTS ({}) ON ID CONFLICT DO NOTHING"))
                 .startsWith("query/invalid ")
                 .contains("(line 1, column 38)");
@@ -180,7 +180,8 @@ class MutationTest {
                 .startsWith("query/invalid Missing SET and/or UNSET clause (line 1, column 13)");
         assertThat(dql.error("UPDATE cars SET items[0] = 1"))
                 .startsWith("query/invalid expected = or ->, found [ (line 1, column 22)");
-        assertThat(dql.error("UPDATE cars SET a = COUNT(*)")).contains("COUNT is an aggregate and cannot stand in SET");
+        assertThat(dql.error("UPDATE cars SET a = COUNT(*)"))
+                .contains("COUNT is an aggregate and is not allowed in SET");
         dql.strict();
         assertThat(dql.error("UPDATE cars SET obj.a = 1"))
                 .startsWith(

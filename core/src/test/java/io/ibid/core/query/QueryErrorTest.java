@@ -42,7 +42,7 @@ class QueryErrorTest {
     @Test
     void the_lexer_refuses() {
         firstLines("""
-                SELECT 'it''s' => query/invalid expected end of statement, found 's'; inside a string a quote is written with a backslash before it (line 1, column 12)
+                SELECT 'it''s' => query/invalid expected end of statement, found 's'; escape a quote inside a string with a backslash (line 1, column 12)
                 SELECT 'abc => query/invalid unterminated string (line 1, column 8)
                 SELECT `abc => query/invalid unterminated identifier (line 1, column 8)
                 SELECT 1 /* x => query/invalid unterminated comment (line 1, column 10)
@@ -59,7 +59,7 @@ class QueryErrorTest {
                 SELECT * FROM c WHERE a = ? => query/invalid positional parameters are not part of DQL, write :name (line 1, column 27)
                 SELECT a | b => query/invalid unexpected character |, write OR, or || to join strings (line 1, column 10)
                 SELECT a ! b => query/invalid unexpected character !, write NOT (line 1, column 10)
-                SELECT é => query/invalid unexpected character é; a name with other letters than a to z stands in backticks (line 1, column 8)
+                SELECT é => query/invalid unexpected character é; quote a name in backticks if it has letters other than a to z (line 1, column 8)
                 SELECT a \u0000 => query/invalid unexpected character U+0000 (line 1, column 10)
                 """);
     }
@@ -73,10 +73,10 @@ class QueryErrorTest {
                 SELECT 1; SELECT 2 => query/invalid only one statement can be executed at a time (line 1, column 11)
                 SELECT * FROM c LIMIT => query/invalid expected an expression, found end of statement (line 1, column 22)
                 SELECT * FROM c WHERE a = 1 WHERE b = 2 => query/invalid expected end of statement, found WHERE (line 1, column 29)
-                SELECT a AS all FROM c => query/invalid expected identifier, found all, which is reserved; in backticks it is a name (line 1, column 13)
-                SELECT trim(a) FROM c => query/invalid expected FROM, found ); the function that takes one text stands in backticks, `trim`(text) (line 1, column 14)
-                SELECT array[0] FROM c => query/invalid expected FOR, found FROM; a field called array stands in backticks here (line 1, column 17)
-                SELECT object(a) FROM c => query/invalid expected :, found FROM; a field called object stands in backticks here (line 1, column 18)
+                SELECT a AS all FROM c => query/invalid expected identifier, found all, which is a reserved word; quote it in backticks to use it as a name (line 1, column 13)
+                SELECT trim(a) FROM c => query/invalid expected FROM, found ); to trim a single string, quote the function name in backticks: `trim`(text) (line 1, column 14)
+                SELECT array[0] FROM c => query/invalid expected FOR, found FROM; to refer to a field named array, quote it in backticks (line 1, column 17)
+                SELECT object(a) FROM c => query/invalid expected :, found FROM; to refer to a field named object, quote it in backticks (line 1, column 18)
                 SELECT items[:key] FROM c => query/invalid expected an integer as array index, found : (line 1, column 14)
                 SELECT a. FROM c => query/invalid expected identifier, found FROM (line 1, column 11)
                 SELECT : x => query/invalid expected an expression, found : (line 1, column 8)
@@ -94,7 +94,7 @@ class QueryErrorTest {
                 SELECT * FROM `` => query/invalid the name of a collection is empty (line 1, column 15)
                 EXPLAIN SHOW ALL => query/invalid expected a statement that EXPLAIN can show, found SHOW (line 1, column 9)
                 PROFILE EXPLAIN SELECT 1 => query/invalid expected a statement that PROFILE can show, found EXPLAIN (line 1, column 9)
-                SELECT * FROM c USE IDS 'a' USE IDS 'b' => query/invalid a collection has one USE clause of a kind (line 1, column 29)
+                SELECT * FROM c USE IDS 'a' USE IDS 'b' => query/invalid a collection may have only one USE clause of each kind (line 1, column 29)
                 """);
     }
 
@@ -106,7 +106,7 @@ class QueryErrorTest {
                 SELECT lower(a, b) => query/invalid lower takes 1 argument, found 2 (line 1, column 8)
                 SELECT substr(a) => query/invalid substr takes 2 to 3 arguments, found 1 (line 1, column 8)
                 SELECT concat() => query/invalid concat takes at least 1 argument, found 0 (line 1, column 8)
-                SELECT siblings(1) => query/invalid siblings takes the path of a field (line 1, column 8)
+                SELECT siblings(1) => query/invalid siblings requires a field path (line 1, column 8)
                 SELECT `count`(a) => query/invalid unknown function count (line 1, column 8)
                 """);
     }
@@ -114,7 +114,7 @@ class QueryErrorTest {
     @Test
     void clauses_that_are_not_served_are_named() {
         firstLines("""
-                SYNC CONTEXT (PEERS WHERE peerKeyString = 'pk') SELECT * FROM c => query/unsupported SYNC CONTEXT is answered by servers, at POST /api/v5/sync/remote_execute (line 1, column 1)
+                SYNC CONTEXT (PEERS WHERE peerKeyString = 'pk') SELECT * FROM c => query/unsupported SYNC CONTEXT runs only on a server; send it to POST /api/v5/sync/remote_execute (line 1, column 1)
                 """);
     }
 
@@ -155,24 +155,24 @@ class QueryErrorTest {
                 SELECT * FROM c GROUP BY a => query/evaluation Query failed: `Projection "*" must depend only on group keys or aggregates` (line 1, column 8)
                 SELECT a FROM c GROUP BY a HAVING b > 1 => query/evaluation Query failed: `HAVING clause terms must depend only on group keys or aggregates` (line 1, column 35)
                 SELECT a FROM c GROUP BY a ORDER BY b => query/evaluation Query failed: `ORDER BY terms must depend only on group keys or aggregates` (line 1, column 37)
-                SELECT * FROM c WHERE SUM(a) > 1 => query/evaluation Query failed: `SUM is an aggregate and cannot stand in WHERE` (line 1, column 23)
-                SELECT SUM(MAX(a)) FROM c => query/evaluation Query failed: `MAX is an aggregate and cannot stand in an aggregate` (line 1, column 12)
-                SELECT a FROM c GROUP BY MAX(a) => query/evaluation Query failed: `MAX is an aggregate and cannot stand in GROUP BY` (line 1, column 26)
+                SELECT * FROM c WHERE SUM(a) > 1 => query/evaluation Query failed: `SUM is an aggregate and is not allowed in WHERE` (line 1, column 23)
+                SELECT SUM(MAX(a)) FROM c => query/evaluation Query failed: `MAX is an aggregate and is not allowed in an aggregate` (line 1, column 12)
+                SELECT a FROM c GROUP BY MAX(a) => query/evaluation Query failed: `MAX is an aggregate and is not allowed in GROUP BY` (line 1, column 26)
                 SELECT DISTINCT a AS x FROM c ORDER BY x.y => query/evaluation Query failed: `with DISTINCT an ORDER BY term must be an alias or equal a projected expression` (line 1, column 40)
                 SELECT DISTINCT a FROM c ORDER BY b => query/evaluation Query failed: `with DISTINCT an ORDER BY term must be an alias or equal a projected expression` (line 1, column 35)
                 SELECT x.* FROM c => query/evaluation Query failed: `unknown alias 'x', did you mean 'c'?` (line 1, column 8)
-                SELECT MISSING a FROM c => query/evaluation Query failed: `MISSING leaves a field out of a wildcard; there must be one, c.*` (line 1, column 8)
+                SELECT MISSING a FROM c => query/evaluation Query failed: `MISSING excludes a field from a wildcard, but the projection has none; add c.*` (line 1, column 8)
                 SELECT * FROM c LIMIT -1 => query/evaluation Query failed: `LIMIT takes an integer that is not negative` (line 1, column 23)
                 SELECT * FROM c LIMIT 1.5 => query/evaluation Query failed: `LIMIT takes an integer that is not negative` (line 1, column 23)
                 SELECT * FROM c OFFSET NULL => query/evaluation Query failed: `OFFSET takes an integer that is not negative` (line 1, column 24)
-                SELECT * FROM c LIMIT a => query/evaluation Query failed: `a is a field, and in LIMIT there is no document` (line 1, column 23)
-                SELECT * FROM c USE IDS a => query/evaluation Query failed: `a is a field, and in USE IDS there is no document` (line 1, column 25)
-                SELECT * FROM c USE IDS LIST 'a' => query/evaluation Query failed: `USE IDS LIST takes an array` (line 1, column 30)
+                SELECT * FROM c LIMIT a => query/evaluation Query failed: `a is a field reference, but LIMIT has no document to read it from` (line 1, column 23)
+                SELECT * FROM c USE IDS a => query/evaluation Query failed: `a is a field reference, but USE IDS has no document to read it from` (line 1, column 25)
+                SELECT * FROM c USE IDS LIST 'a' => query/evaluation Query failed: `USE IDS LIST requires an array` (line 1, column 30)
                 SELECT * FROM sytem:dual => query/evaluation Query failed: `unknown namespace 'sytem', did you mean 'system'?` (line 1, column 15)
-                SELECT regexp_like(a, '(') FROM c => query/evaluation Query failed: `"(" is no pattern for regexp_like: missing closing )` (line 1, column 23)
-                SELECT regexp_like('a', 'a', 'q') => query/evaluation Query failed: `"a" is no pattern for regexp_like: its flags are i, c, m, s and x, not q` (line 1, column 25)
-                SELECT 'a' SIMILAR TO '(' => query/evaluation Query failed: `"(" is no pattern for SIMILAR TO: missing closing )` (line 1, column 23)
-                SELECT 'a' LIKE 'a' ESCAPE '!!' => query/evaluation Query failed: `"a" is no pattern for LIKE: ESCAPE takes one character, not "!!"` (line 1, column 17)
+                SELECT regexp_like(a, '(') FROM c => query/evaluation Query failed: `invalid pattern "(" for regexp_like: missing closing )` (line 1, column 23)
+                SELECT regexp_like('a', 'a', 'q') => query/evaluation Query failed: `invalid pattern "a" for regexp_like: the valid flags are i, c, m, s and x, not q` (line 1, column 25)
+                SELECT 'a' SIMILAR TO '(' => query/evaluation Query failed: `invalid pattern "(" for SIMILAR TO: missing closing )` (line 1, column 23)
+                SELECT 'a' LIKE 'a' ESCAPE '!!' => query/evaluation Query failed: `invalid pattern "a" for LIKE: ESCAPE requires exactly one character, not "!!"` (line 1, column 17)
                 """);
     }
 
@@ -191,7 +191,7 @@ class QueryErrorTest {
     void a_parameter_is_checked_as_a_pattern_when_the_statement_runs() {
         dql.with("c", "[{\"_id\":\"1\",\"a\":\"x\",\"p\":\"(\"}]");
         assertThat(dql.error("SELECT regexp_like(a, :p) FROM c", "{\"p\":\"(\"}"))
-                .contains("is no pattern for regexp_like: missing closing )` (line 1, column 23)");
+                .contains(" for regexp_like: missing closing )` (line 1, column 23)");
         assertThat(dql.run("SELECT regexp_like(a, p) AS r FROM c")).isEqualTo("{}");
         assertThat(dql.run("SELECT a LIKE :p AS r FROM c", "{\"p\":\"_\"}")).isEqualTo("{\"r\":true}");
     }

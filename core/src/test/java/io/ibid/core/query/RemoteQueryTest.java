@@ -39,7 +39,7 @@ class RemoteQueryTest {
 
     @Test
     void other_statements_are_refused() {
-        assertThatThrownBy(() -> prepare("SELECT * FROM cars")).hasMessageContaining("only SYNC CONTEXT");
+        assertThatThrownBy(() -> prepare("SELECT * FROM cars")).hasMessageContaining("must have the form SYNC CONTEXT");
         assertThatThrownBy(() -> prepare("SYNC CONTEXT (PEERS WHERE true) DELETE FROM cars"))
                 .hasMessageContaining("column 33");
     }

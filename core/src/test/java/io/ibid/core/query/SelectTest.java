@@ -168,9 +168,9 @@ class SelectTest {
         assertThat(dql.run("SELECT _id FROM cars USE IDS :ids", "{\"ids\":[\"2\",\"4\"]}"))
                 .isEmpty();
         assertThat(dql.warnings("SELECT _id FROM cars USE IDS :ids", "{\"ids\":[\"2\"]}"))
-                .containsExactly("USE IDS :ids takes the array for one id; write USE IDS LIST :ids");
+                .containsExactly("USE IDS :ids treats the array as one id; write USE IDS LIST :ids");
         assertThat(dql.warnings("SELECT * FROM cars USE IDS 1.5", "{}"))
-                .containsExactly("USE IDS met a value that cannot be a document id once");
+                .containsExactly("USE IDS skipped a value that is not a valid document id once");
         check("SELECT * FROM system:dual USE IDS 'dual'", "{\"_id\":\"dual\"}");
         check("SELECT * FROM system:dual USE IDS 'x'", "");
     }
@@ -183,7 +183,7 @@ class SelectTest {
         check("SELECT x.x.x AS a FROM x y", "{\"a\":5}");
         check("SELECT ARRAY v.v + y.v FOR v IN arr END AS a FROM x y", "{\"a\":[3]}");
         assertThat(dql.warnings("SELECT x.y FROM x y", "{}"))
-                .containsExactly("x is called y here, so x.y is a field of it");
+                .containsExactly("x has the alias y here, so x.y is read as a field of that alias");
         check("SELECT object_length(x) AS n FROM x", "{\"n\":4}");
     }
 
@@ -218,7 +218,7 @@ class SelectTest {
                 "[{\"_id\":\"1\",\"p\":true},{\"_id\":\"2\",\"p\":false},{\"_id\":\"3\",\"p\":null},{\"_id\":\"4\"},{\"_id\":\"5\",\"p\":true}]");
         check("SELECT COUNT(p) AS a, COUNT(p = false) AS b FROM t", "{\"a\":2,\"b\":1}");
         assertThat(dql.warnings("SELECT COUNT(p) FROM t", "{}"))
-                .containsExactly("COUNT(p) left out a FALSE value once");
+                .containsExactly("COUNT(p) did not count a FALSE value once");
         check("SELECT SUM(n) AS s FROM o", "{}");
         dql.with("o", "[{\"_id\":\"1\",\"n\":9223372036854775807},{\"_id\":\"2\",\"n\":1}]");
         check("SELECT SUM(n) AS s FROM o", "{\"s\":9.223372036854776e18}");
@@ -339,14 +339,15 @@ class SelectTest {
     @Test
     void probable_mistakes_are_warned_about() {
         assertThat(dql.warnings("SELECT * FROM cars WHERE color IN (:p)", "{\"p\":[\"red\"]}"))
-                .containsExactly("IN (:p) is a list of one element, which is the array; write IN :p");
+                .containsExactly("IN (:p) is a list whose only element is the array; write IN :p");
         assertThat(dql.warnings("SELECT * FROM cars WHERE color IN (:p)", "{\"p\":\"red\"}"))
                 .isEmpty();
         assertThat(dql.warnings("SELECT * FROM cars WHERE type(year) = 'number'", "{}"))
-                .containsExactly("type() never gives 'number'; it gives 'integer' or 'float'");
+                .containsExactly("type() never returns 'number'; it returns 'integer' or 'float'");
         assertThat(dql.warnings("SELECT 1 = 'a'", "{}"))
                 .containsExactly("comparing values of different types gives MISSING");
         assertThat(dql.warnings("SELECT {a: 1} AS o FROM cars LIMIT 1", "{}"))
-                .containsExactly("the key a is not in quotes, so it is the field of that name and its text is the key");
+                .containsExactly(
+                        "the key a is not quoted, so the value of the field with that name is used as the key");
     }
 }

@@ -124,7 +124,8 @@ class SettingsTest {
         refused = catchThrowableOfType(IbidException.class, () -> run("SHOW nothing"));
         assertThat(refused.getMessage()).startsWith("Query failed: `unknown parameter 'nothing'` (line 1, column 6)");
         refused = catchThrowableOfType(IbidException.class, () -> run("ALTER SYSTEM SET dql_strict_mode = a"));
-        assertThat(refused.getMessage()).contains("a is a field, and in ALTER SYSTEM there is no document");
+        assertThat(refused.getMessage())
+                .contains("a is a field reference, but ALTER SYSTEM has no document to read it from");
         assertThat(execute("ALTER SYSTEM SET dql_strict_mode = true", "{}").warnings())
                 .extracting(Warning::description)
                 .containsExactly("takes effect at the next start");

@@ -114,7 +114,7 @@ class SubscriptionQueryTest {
                 EXPLAIN SELECT * FROM c => query/unsupported Unsupported feature: non-SELECT statement (line 1, column 1)
                 SELECT * FROM c WHERE a < clock() => query/unsupported Unsupported feature: clock() (line 1, column 27)
                 SELECT * FROM c WHERE siblings(a) IS MISSING => query/unsupported Unsupported feature: siblings() (line 1, column 23)
-                SELECT * FROM c WHERE COUNT(*) > 1 => query/evaluation Query failed: `COUNT is an aggregate and cannot stand in WHERE` (line 1, column 23)
+                SELECT * FROM c WHERE COUNT(*) > 1 => query/evaluation Query failed: `COUNT is an aggregate and is not allowed in WHERE` (line 1, column 23)
                 SELECT * FROM c WHERE a = :a => query/parameter Parameter a was not provided (line 1, column 27)
                 """, text -> {
             QueryException refused = catchThrowableOfType(QueryException.class, () -> query(text, "{}"));
@@ -131,7 +131,7 @@ class SubscriptionQueryTest {
         assertThat(query.canonicalText()).isEqualTo("SELECT * FROM `c`");
         assertThat(query.warnings())
                 .containsExactly(
-                        "LIMIT, OFFSET and ORDER BY have no effect in a subscription: all documents that match are sent");
+                        "LIMIT, OFFSET and ORDER BY have no effect in a subscription: all matching documents are synced");
         assertThat(SubscriptionQuery.prepare("SELECT * FROM c", StatementOptions.FLEXIBLE, Value.Struct.EMPTY)
                         .warnings())
                 .isEmpty();

@@ -180,8 +180,8 @@ class CheckTest {
     @Test
     void a_document_whose_value_and_causal_part_disagree_is_named() {
         byte[] key = document("conflict");
-        expectPut("documents", key, changed(key, 0, RecordFlags.TYPED), "do not agree");
-        expectPut("documents", key, changed(key, 0, RecordFlags.EXISTS), "do not agree");
+        expectPut("documents", key, changed(key, 0, RecordFlags.TYPED), "does not match its causal metadata");
+        expectPut("documents", key, changed(key, 0, RecordFlags.EXISTS), "does not match its causal metadata");
         byte[] tombstone = document("deleted");
         // Another hour than the table of tombstones has.
         expectPut("documents", tombstone, changed(tombstone, 3, 1), "table of tombstones");
@@ -195,7 +195,7 @@ class CheckTest {
         ByteWriter torn = new ByteWriter().bytes(sound, 0, tail);
         torn.u8(EXIST).varint(1).fixed64(100).varint(1).varint(0); // the vector: one actor at time 100
         torn.varint(1).varint(0).varint(101).varint(0); // one event of it, 101 earlier
-        expectPut("documents", key, torn.toByteArray(), "before the beginning of time");
+        expectPut("documents", key, torn.toByteArray(), "before the epoch");
         ByteWriter unknown = new ByteWriter().bytes(sound, 0, tail);
         unknown.u8(EXIST).varint(1).fixed64(100).varint(77).varint(0);
         expectPut("documents", key, unknown.toByteArray(), "Unknown actor number 77");
@@ -218,7 +218,7 @@ class CheckTest {
                 .varint(head + 9)
                 .bytes(record, 2, record.length - 2)
                 .toByteArray();
-        expectPut("documents", document("theirs"), later, "is not one of the");
+        expectPut("documents", document("theirs"), later, "is not between 1 and the newest commit");
     }
 
     // ---- changes
@@ -235,11 +235,11 @@ class CheckTest {
 
     @Test
     void a_change_that_says_evicted_of_a_document_that_is_here_is_named() {
-        expectPut("changes", change("theirs"), new ChangeValue(true, 0).encode(), "but the document is there");
+        expectPut("changes", change("theirs"), new ChangeValue(true, 0).encode(), "but the document exists");
         expect(
                 "changes",
                 Keys.change(1, 8, id("evicted")),
-                "table of evicted",
+                "eviction table",
                 batch -> batch.remove(Keys.evicted(1, id("evicted"))));
     }
 
@@ -260,22 +260,26 @@ class CheckTest {
     void an_eviction_that_the_change_index_does_not_know_is_named() {
         byte[] key = Keys.evicted(1, id("evicted"));
         expectPut("evicted", key, new Eviction(3, Stub.NONE).encode(), "no eviction at commit 3");
-        expectPut("evicted", key, new Eviction(0, Stub.NONE).encode(), "remembers nothing");
+        expectPut("evicted", key, new Eviction(0, Stub.NONE).encode(), "eviction record is empty");
         expectPut("evicted", key, new byte[] {1}, "");
-        expectPut("metadata", Keys.meta(Keys.EVICTIONS), Metadata.number(5), "counts 5 evicted documents, there are 1");
+        expectPut(
+                "metadata",
+                Keys.meta(Keys.EVICTIONS),
+                Metadata.number(5),
+                "counts 5 evicted documents, but there are 1");
     }
 
     @Test
     void an_expiry_without_a_tombstone_is_named() {
         byte[] key = Keys.tombstone(5, 1, id("theirs"));
-        expectPut("tombstones", key, new byte[0], "no tombstone of that hour");
+        expectPut("tombstones", key, new byte[0], "no tombstone for that hour");
         byte[] real;
         try (Snapshot snapshot = reopened().snapshot();
                 Cursor cursor = snapshot.scan(new byte[] {Keys.TOMBSTONES}, null, false)) {
             assertThat(cursor.next()).isTrue();
             real = cursor.key();
         }
-        expectPut("tombstones", real, new byte[] {1}, "has a value");
+        expectPut("tombstones", real, new byte[] {1}, "should be empty");
         expect("documents", document("deleted"), "table of tombstones", batch -> batch.remove(real));
     }
 
@@ -284,14 +288,14 @@ class CheckTest {
     @Test
     void a_broken_chain_is_named() {
         byte[] newest = Keys.chainEntry(head);
-        expectPut("chain", newest, changed(newest, 0, 1), "differs from the chain's end");
+        expectPut("chain", newest, changed(newest, 0, 1), "differs from the end of the chain");
         expect("chain", newest, "newest commit is not in the chain", batch -> batch.remove(newest));
         expectPut("chain", Keys.chainEntry(head + 1), new byte[4], "does not belong to the block");
         expectPut("chain", newest, new byte[3], "not 4 bytes");
         byte[] block = Keys.chainBlock(0);
         expect("chain", block, "missing", batch -> batch.remove(block));
-        expectPut("chain", block, Arrays.copyOf(get(block), 1000), "another number of commits");
-        expectPut("chain", block, changed(block, -1, 1), "not where the block ends");
+        expectPut("chain", block, Arrays.copyOf(get(block), 1000), "does not match its number of commits");
+        expectPut("chain", block, changed(block, -1, 1), "does not match the end of the block");
         expectPut("chain", Keys.chainBlock(9), get(block), "the block before it is missing");
     }
 
@@ -302,7 +306,7 @@ class CheckTest {
         byte[] key = Keys.token(SUPPLIER);
         expectPut("tokens", key, Metadata.number(head + 1), "was written at commit " + (head + 1));
         expectPut("tokens", key, new byte[0], "");
-        expectPut("tokens", new byte[] {Keys.TOKENS, 1}, new byte[] {1}, "no store id");
+        expectPut("tokens", new byte[] {Keys.TOKENS, 1}, new byte[] {1}, "not a store id");
     }
 
     @Test
@@ -324,9 +328,9 @@ class CheckTest {
 
     @Test
     void damaged_metadata_is_named() {
-        expectPut("metadata", Keys.meta((byte) 'z'), new byte[0], "no metadata is called so");
+        expectPut("metadata", Keys.meta((byte) 'z'), new byte[0], "unknown metadata key");
         byte[] count = Keys.meta(Keys.COUNT, 1);
-        expectPut("metadata", count, new Metadata.Count(99, 0).encode(), "it counts 99 documents and 0 husks of cars");
+        expectPut("metadata", count, new Metadata.Count(99, 0).encode(), "it counts 99 documents and 0 husks in cars");
         expectPut("metadata", Keys.meta(Keys.LEASE), new byte[] {1, 2}, "");
         for (byte letter : new byte[] {Keys.HEAD, Keys.IDENTITY}) {
             List<Finding> findings = planted(batch -> batch.put(Keys.meta(letter), new byte[] {1}));

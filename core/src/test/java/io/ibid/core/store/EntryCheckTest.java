@@ -96,21 +96,21 @@ class EntryCheckTest {
         Entry sound = entry(1, "theirs");
         byte[] otherValue = sound.key().clone();
         otherValue[3] ^= 2;
-        expectPut("index entries", otherValue, sound.value(), "left over: by_a of cars, document theirs");
+        expectPut("index entries", otherValue, sound.value(), "orphaned: by_a of cars, document theirs");
         byte[] noDocument = sound.key().clone();
         noDocument[sound.idAt() + 1] ^= 1;
-        expectPut("index entries", noDocument, sound.value(), "left over");
+        expectPut("index entries", noDocument, sound.value(), "orphaned");
         byte[] deleted = new ByteWriter()
                 .bytes(sound.key(), 0, sound.idAt())
                 .bytes(id("deleted").orderedKey())
                 .toByteArray();
-        expectPut("index entries", deleted, sound.value(), "left over");
+        expectPut("index entries", deleted, sound.value(), "orphaned");
         byte[] unbuilt = new ByteWriter()
                 .bytes(entry(2, "conflict").key())
                 .truncate(entry(2, "conflict").idAt())
                 .bytes(id("theirs").orderedKey())
                 .toByteArray();
-        expectPut("index entries", unbuilt, new byte[0], "left over: unfinished of cars, document theirs");
+        expectPut("index entries", unbuilt, new byte[0], "orphaned: unfinished of cars, document theirs");
         byte[] noIndex = sound.key().clone();
         noIndex[1] = 77;
         expectPut("index entries", noIndex, sound.value(), "index does not exist");
@@ -124,8 +124,8 @@ class EntryCheckTest {
                 sound.key(),
                 new byte[] {Entry.TYPED},
                 "its value is wrong: by_a of cars, document theirs");
-        expectPut("index entries", sound.key(), new byte[] {Entry.CUT}, "its flags fit no entry");
-        expectPut("index entries", sound.key(), new byte[] {64}, "its flags fit no entry");
+        expectPut("index entries", sound.key(), new byte[] {Entry.CUT}, "its flags are invalid");
+        expectPut("index entries", sound.key(), new byte[] {64}, "its flags are invalid");
         expectPut("index entries", new byte[] {Keys.INDEX_ENTRIES, 1, 0x37}, new byte[0], "");
     }
 

@@ -261,7 +261,7 @@ class PartsTest {
         batch = new Batch();
         batch.put(Keys.part(7, 0), new byte[0]);
         foreign.write(batch);
-        assertThat(check(foreign).toString()).contains("no part of the change that is under way");
+        assertThat(check(foreign).toString()).contains("not a part of the staged commit");
     }
 
     private static void expectNamed(MemoryStorage storage, byte[] key, String problem) {
@@ -282,7 +282,7 @@ class PartsTest {
         Batch batch = new Batch();
         batch.put(Keys.part(2, 0), new byte[] {1});
         storage.write(batch);
-        assertThat(check(storage).toString()).contains("it belongs to no change that is under way");
+        assertThat(check(storage).toString()).contains("it belongs to no staged commit");
         open(storage).close();
         assertThat(check(storage)).isEmpty();
     }

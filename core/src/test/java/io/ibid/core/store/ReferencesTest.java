@@ -81,9 +81,10 @@ class ReferencesTest {
         try (Snapshot snapshot = store.storage.snapshot()) {
             assertThat(Check.run(snapshot))
                     .extracting(Finding::problem)
-                    .anySatisfy(problem -> assertThat(problem).contains("has no token of " + DOG))
-                    .anySatisfy(problem -> assertThat(problem).contains("its token of " + CAT + " is not noted"))
-                    .anySatisfy(problem -> assertThat(problem).contains("nothing else is known of the content " + CAT))
+                    .anySatisfy(problem -> assertThat(problem).contains("has no token for the attachment " + DOG))
+                    .anySatisfy(problem -> assertThat(problem)
+                            .contains("its token for " + CAT + " is missing from the attachment table"))
+                    .anySatisfy(problem -> assertThat(problem).contains("there is no header for the attachment " + CAT))
                     .hasSize(3);
         }
     }

@@ -82,7 +82,7 @@ class StoreTest {
         refused(
                 () -> open(storage, 1),
                 ErrorCode.STORE_FORMAT,
-                "has the format \"ibid 2\"; this version reads \"ibid 1\"");
+                "its format is \"ibid 2\", and this version reads only \"ibid 1\"");
     }
 
     @Test
@@ -91,7 +91,7 @@ class StoreTest {
         Batch batch = new Batch();
         batch.put(new byte[] {1, 2, 3}, new byte[] {4});
         storage.write(batch);
-        refused(() -> open(storage, 1), ErrorCode.STORE_FORMAT, "not a store of this software");
+        refused(() -> open(storage, 1), ErrorCode.STORE_FORMAT, "not an Ibid store");
     }
 
     @Test

@@ -256,20 +256,20 @@ class JsonTest {
     void errors_name_line_and_column_in_characters() {
         refused("{\n  \"ä\ud83d\ude00\": tru }", "no value at line 2, column 9");
         refused("[1,\r\n2,\n\n x]", "no value at line 4, column 2");
-        refused("[1 2]", "neither ',' nor ']' behind an element at line 1, column 4");
-        refused("{\"a\":1;}", "neither ',' nor '}' behind a field at line 1, column 7");
-        refused("{\"a\" 1}", "no ':' behind a name at line 1, column 6");
-        refused("{a:1}", "no name in quotes at line 1, column 2");
-        refused("\"abc", "a string without an end at line 1, column 5");
+        refused("[1 2]", "expected ',' or ']' after an element at line 1, column 4");
+        refused("{\"a\":1;}", "expected ',' or '}' after a field at line 1, column 7");
+        refused("{\"a\" 1}", "expected ':' after a field name at line 1, column 6");
+        refused("{a:1}", "expected a field name in quotes at line 1, column 2");
+        refused("\"abc", "unterminated string at line 1, column 5");
         refused("\"ab\\qc\"", "an unknown escape at line 1, column 4");
         refused("\"ab\ud800c\"", "a lone surrogate at line 1, column 4");
         refused("\"ab\\ud800c\"", "a lone surrogate at line 1, column 4");
-        refused("[1.]", "no digit behind the point at line 1, column 4");
-        refused("[-]", "no digit at line 1, column 3");
+        refused("[1.]", "expected a digit after the decimal point at line 1, column 4");
+        refused("[-]", "expected a digit at line 1, column 3");
         refused("[012]", "a number with a leading zero at line 1, column 2");
         refused("[1e999]", "a number beyond the range of 64-bit floats at line 1, column 2");
         refused("", "no value at line 1, column 1");
-        refused("1\n1", "text behind the value at line 2, column 1");
+        refused("1\n1", "unexpected text after the value at line 2, column 1");
         refused("[\"a\nb\"]", "a control character in a string at line 1, column 4");
     }
 

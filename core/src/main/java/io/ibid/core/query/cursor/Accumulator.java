@@ -56,7 +56,7 @@ interface Accumulator {
         public void add(Value value) {
             if (ofExpression && Truth.isFalse(value)) {
                 if (field != null) {
-                    scope.warnings().count("COUNT(" + field + ") left out a FALSE value");
+                    scope.warnings().count("COUNT(" + field + ") did not count a FALSE value");
                 }
             } else if (!Truth.isAbsent(value)) {
                 count++;
@@ -152,7 +152,7 @@ interface Accumulator {
                 extreme = value;
                 long more = Sizes.of(value) - bytes;
                 if (more > 0) {
-                    scope.memory().grow(more, sign < 0 ? "MIN" : "MAX", "group by fewer keys or take smaller values");
+                    scope.memory().grow(more, sign < 0 ? "MIN" : "MAX", "group by fewer keys or use smaller values");
                     bytes += more;
                 }
             } else if (order == 0) {

@@ -84,7 +84,7 @@ final class Identifiers {
             case Plan.Ids.HintedList(Compiled array) -> {
                 if (!(array.evaluate(scope) instanceof Value.Array(List<Value> values))) {
                     throw QueryException.at(
-                            ErrorCode.QUERY_EVALUATION, "USE IDS LIST takes an array", text, array.at());
+                            ErrorCode.QUERY_EVALUATION, "USE IDS LIST requires an array", text, array.at());
                 }
                 yield asWritten(values, scope);
             }
@@ -117,7 +117,7 @@ final class Identifiers {
         for (Value value : values) {
             DocumentId id = equalTo(value);
             if (id == null) {
-                scope.warnings().count("USE IDS met a value that cannot be a document id");
+                scope.warnings().count("USE IDS skipped a value that is not a valid document id");
             } else if (seen.add(id)) {
                 ids.add(id);
             }

@@ -26,7 +26,7 @@ final class Seen implements Admission {
         scope.memory()
                 .grow(
                         more,
-                        "reading several parts of indexes",
+                        "scanning several index ranges",
                         "narrow the WHERE clause or forbid indexes with #disable_index_scan");
         return true;
     }

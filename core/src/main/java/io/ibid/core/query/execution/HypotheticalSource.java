@@ -73,7 +73,7 @@ final class HypotheticalSource implements Source {
                     row != null && !QueryThreshold.ADVISE_SAMPLE_DOCUMENTS.isReachedBy(sample.size());
                     row = rows.next()) {
                 scope.limits.check();
-                scope.memory().grow(row.memoryBytes(), "ADVISE", "give statements more memory");
+                scope.memory().grow(row.memoryBytes(), "ADVISE", "use a collection with smaller documents");
                 sample.add(row);
                 bytesLeft -= row.memoryBytes();
                 if (bytesLeft < 0) {

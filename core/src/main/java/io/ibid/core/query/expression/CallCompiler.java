@@ -142,7 +142,7 @@ final class CallCompiler {
     }
 
     private static String escapeFault(String escape) {
-        return "ESCAPE takes one character, not \"" + escape + "\"";
+        return "ESCAPE requires exactly one character, not \"" + escape + "\"";
     }
 
     private static <P> Maker<P> escaped(EscapedMaker<P> maker) {
@@ -213,7 +213,7 @@ final class CallCompiler {
         private QueryException invalid(String text, String flags) {
             return compiler.error(
                     ErrorCode.QUERY_EVALUATION,
-                    "\"" + text + "\" is no pattern for " + name + ": " + fault.apply(text, flags),
+                    "invalid pattern \"" + text + "\" for " + name + ": " + fault.apply(text, flags),
                     written);
         }
 

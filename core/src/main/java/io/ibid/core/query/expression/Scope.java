@@ -85,7 +85,7 @@ public final class Scope implements Invocation {
 
     void growBuilding(long bytes) {
         buildingBytes += bytes;
-        memory().grow(bytes, "a comprehension", "run over fewer elements");
+        memory().grow(bytes, "a comprehension", "iterate over fewer elements");
     }
 
     /**
@@ -130,13 +130,13 @@ public final class Scope implements Invocation {
 
     @Override
     public Value wrongType(String function) {
-        warnings().count(function + " met a value of the wrong type and gave MISSING");
+        warnings().count(function + " got a value of the wrong type and returned MISSING");
         return Value.MISSING;
     }
 
     @Override
     public Value zonelessDate(String function) {
-        warnings().count(function + " met a date without a zone and gave MISSING");
+        warnings().count(function + " got a date without a time zone and returned MISSING");
         return Value.MISSING;
     }
 }

@@ -145,7 +145,8 @@ final class DateFunctions {
             if (QueryThreshold.DATE_RANGE_ELEMENTS.isReachedBy(dates.size())) {
                 throw new IbidException(
                         ErrorCode.QUERY_EVALUATION,
-                        "date_range gives more than " + QueryThreshold.DATE_RANGE_ELEMENTS.intValue() + " dates");
+                        "date_range would return more than " + QueryThreshold.DATE_RANGE_ELEMENTS.intValue()
+                                + " dates; use a shorter range or a larger step");
             }
             Value date = result("date_range", time, start.text(), arguments, 4, in);
             if (Truth.isMissing(date)) {

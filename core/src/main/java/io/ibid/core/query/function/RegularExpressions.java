@@ -110,7 +110,7 @@ public final class RegularExpressions {
     public static String fault(String expression, String flags) {
         for (int i = 0; i < flags.length(); i++) {
             if ("icmnsx".indexOf(flags.charAt(i)) < 0) {
-                return "its flags are i, c, m, s and x, not " + flags.charAt(i);
+                return "the valid flags are i, c, m, s and x, not " + flags.charAt(i);
             }
         }
         return fault(flags.contains("x") ? withoutBlanks(expression) : expression);
@@ -123,7 +123,7 @@ public final class RegularExpressions {
 
     private static String fault(String expression) {
         if (QueryThreshold.REGEX_INSTRUCTIONS.isExceededBy(RegularExpressionSize.of(expression))) {
-            return "it is too large, repetitions counted out";
+            return "it is too large once its repetitions are expanded";
         }
         try {
             return Pattern.compile(expression).pattern();

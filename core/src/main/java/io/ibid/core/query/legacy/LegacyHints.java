@@ -15,11 +15,11 @@ final class LegacyHints {
     static String sign(char c) {
         return switch (c) {
             case '=' -> "; equality is written `==`";
-            case '&' -> "; both conditions: `&&`";
-            case '|' -> "; one of two conditions: `||`";
+            case '&' -> "; AND is written `&&`";
+            case '|' -> "; OR is written `||`";
             case ':' -> "; an argument is written `$args.name`";
             case '`' -> "; a name with special characters is written `a['b-c']`";
-            case '+', '*', '/', '%' -> "; this language does not calculate, a DQL statement does";
+            case '+', '*', '/', '%' -> "; the query builder has no arithmetic, use a DQL statement";
             default -> "";
         };
     }
@@ -38,7 +38,7 @@ final class LegacyHints {
             case "and" -> sign('&');
             case "or" -> sign('|');
             case "not" -> "; a condition is negated by `!` before it";
-            case "in" -> "; `contains(list, value)` asks whether a value is in a list";
+            case "in" -> "; use `contains(list, value)` to test whether a list has a value";
             case "like" -> "; use `starts_with`, `ends_with`, `contains` or `regex`";
             case "between" -> "; write `a >= low && a <= high`";
             case "is" -> "; write `== null` or `!= null`";
@@ -52,7 +52,7 @@ final class LegacyHints {
     static String beginning(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "select", "insert", "update", "delete", "evict" ->
-                "; this is a condition only, a DQL statement goes to `execute`";
+                "; only a condition is allowed here, pass a DQL statement to `execute`";
             case "not" -> "; a condition is negated by `!` before it";
             default -> "";
         };
@@ -61,6 +61,8 @@ final class LegacyHints {
     /** After a function that does not exist. */
     static String function(String name) {
         String nearest = NearestName.resembling(name, FUNCTIONS);
-        return nearest.isEmpty() ? "; there are " + String.join(", ", FUNCTIONS) : "; did you mean `" + nearest + "`?";
+        return nearest.isEmpty()
+                ? "; the functions are " + String.join(", ", FUNCTIONS)
+                : "; did you mean `" + nearest + "`?";
     }
 }

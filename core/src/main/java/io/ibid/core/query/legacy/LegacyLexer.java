@@ -62,7 +62,7 @@ final class LegacyLexer {
             }
         }
         throw error(
-                "`" + Character.toString(text.codePointAt(start)) + "` means nothing here" + LegacyHints.sign(c),
+                "unexpected character `" + Character.toString(text.codePointAt(start)) + "`" + LegacyHints.sign(c),
                 start);
     }
 
@@ -127,7 +127,7 @@ final class LegacyLexer {
         StringBuilder content = new StringBuilder();
         while (true) {
             if (at == text.length()) {
-                throw error("the string has no end", start);
+                throw error("unterminated string", start);
             }
             char c = text.charAt(at);
             at++;
@@ -142,7 +142,7 @@ final class LegacyLexer {
 
     private char escaped(int start) {
         if (at == text.length()) {
-            throw error("the string has no end", start);
+            throw error("unterminated string", start);
         }
         char c = text.charAt(at);
         at++;
@@ -154,7 +154,7 @@ final class LegacyLexer {
             case 'r' -> '\r';
             case 't' -> '\t';
             case 'u' -> unicode();
-            default -> throw error("there is no escape `\\" + c + "`; a backslash itself is written `\\\\`", at - 2);
+            default -> throw error("unknown escape `\\" + c + "`; a backslash is written `\\\\`", at - 2);
         };
     }
 
@@ -163,7 +163,7 @@ final class LegacyLexer {
         for (int i = 0; i < 4; i++) {
             int digit = at + i < text.length() ? Character.digit(text.charAt(at + i), 16) : -1;
             if (digit < 0) {
-                throw error("`\\u` takes four hexadecimal digits", at - 2);
+                throw error("`\\u` needs four hexadecimal digits", at - 2);
             }
             code = code * 16 + digit;
         }

@@ -206,7 +206,7 @@ final class LegacyParser {
 
     private Expression call(LegacyToken name) {
         if (!LegacyHints.FUNCTIONS.contains(name.text())) {
-            throw error("there is no function " + name.shown() + LegacyHints.function(name.text()), name);
+            throw error("unknown function " + name.shown() + LegacyHints.function(name.text()), name);
         }
         enter(name);
         expect("(", "");
@@ -230,7 +230,7 @@ final class LegacyParser {
             throw error("`$args` needs the name of an argument: `$args.name`", args);
         }
         if (!PARAMETER.matcher(name).matches()) {
-            throw error("an argument's name is letters, digits and `_`; rename `" + name + "`", args);
+            throw error("an argument name may contain only letters, digits and `_`; rename `" + name + "`", args);
         }
         if (arguments.get(name) instanceof Value.Missing) {
             throw QueryException.at(
@@ -268,7 +268,7 @@ final class LegacyParser {
         return switch (key.value()) {
             case Value.Text(String name) -> LegacyTerms.member(path, name, opening.at());
             case Value.Int(long index) -> new Expression.Subscript(opening.at(), path, index);
-            default -> throw error("expected a string or the place in a list, found " + key.shown(), key);
+            default -> throw error("expected a string or a list index, found " + key.shown(), key);
         };
     }
 

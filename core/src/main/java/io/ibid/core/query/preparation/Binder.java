@@ -136,7 +136,7 @@ public final class Binder {
                 if (in.elements().size() == 1 && in.elements().getFirst() instanceof Expression.Parameter parameter) {
                     arrayWarnings.put(
                             parameter.name(),
-                            "IN (:" + parameter.name() + ") is a list of one element, which is the array; write IN :"
+                            "IN (:" + parameter.name() + ") is a list whose only element is the array; write IN :"
                                     + parameter.name());
                 }
                 yield Trees.mapChildren(in, this::bind);
@@ -155,12 +155,15 @@ public final class Binder {
             return members(new Expression.Variable(at, slot, head), names);
         }
         if (constantPlace != null) {
-            throw error(QUERY_EVALUATION, head + " is a field, and in " + constantPlace + " there is no document", at);
+            throw error(
+                    QUERY_EVALUATION,
+                    head + " is a field reference, but " + constantPlace + " has no document to read it from",
+                    at);
         }
         for (int i = 0; i < terms.size(); i++) {
             if (terms.get(i).alias().equals(head)) {
                 if (i >= joined) {
-                    throw error(QUERY_EVALUATION, head + " is joined later, so there is no row of it here", at);
+                    throw error(QUERY_EVALUATION, head + " cannot be referenced here, because it is joined later", at);
                 }
                 return names.size() == 1
                         ? new Expression.WholeDocument(at, i)
@@ -174,8 +177,8 @@ public final class Binder {
         }
         for (Term term : terms) {
             if (head.equals(term.hiddenName())) {
-                warnings.add(head + " is called " + term.alias() + " here, so " + Path.of(names.toArray(new String[0]))
-                        + " is a field of it");
+                warnings.add(head + " has the alias " + term.alias() + " here, so "
+                        + Path.of(names.toArray(new String[0])) + " is read as a field of that alias");
             }
         }
         return terms.size() == 1 ? new Expression.Field(at, 0, new Path(names)) : unqualified(at, names);
@@ -244,7 +247,7 @@ public final class Binder {
             Expression argument = bind(arguments.getFirst());
             if (!(argument instanceof Expression.Field field)
                     || field.path().keys().getFirst().equals("_id")) {
-                throw error(QUERY_INVALID, "siblings takes the path of a field", call.at());
+                throw error(QUERY_INVALID, "siblings requires a field path", call.at());
             }
             return new Expression.Call(call.at(), "siblings", List.of(argument));
         }
@@ -283,13 +286,13 @@ public final class Binder {
         if (aggregateFreePlace != null) {
             throw error(
                     QUERY_EVALUATION,
-                    aggregate.kind().name() + " is an aggregate and cannot stand in " + aggregateFreePlace,
+                    aggregate.kind().name() + " is an aggregate and is not allowed in " + aggregateFreePlace,
                     aggregate.at());
         }
         if (!loopVariables.isEmpty()) {
             throw error(
                     QUERY_EVALUATION,
-                    aggregate.kind().name() + " is an aggregate and cannot stand in a loop",
+                    aggregate.kind().name() + " is an aggregate and is not allowed in a loop",
                     aggregate.at());
         }
         if (aggregate.operand() == null) {
@@ -310,7 +313,7 @@ public final class Binder {
                     throw error(QUERY_INVALID, "Cannot convert to a literal", names.at());
                 }
                 warnings.add("the key " + names.names().getFirst()
-                        + " is not in quotes, so it is the field of that name and its text is the key");
+                        + " is not quoted, so the value of the field with that name is used as the key");
             }
         }
     }
@@ -328,7 +331,7 @@ public final class Binder {
             warnings.add("comparing values of different types gives MISSING");
         }
         if (operation.operator() == Operator.EQUAL && (isTypeTest(left, right) || isTypeTest(right, left))) {
-            warnings.add("type() never gives 'number'; it gives 'integer' or 'float'");
+            warnings.add("type() never returns 'number'; it returns 'integer' or 'float'");
         }
     }
 

@@ -92,7 +92,7 @@ public final class DirectiveReader {
                             + String.valueOf(malformed.getMessage()).replaceFirst("^Not JSON: ", ""));
         }
         if (!(value instanceof Value.Struct struct)) {
-            throw error(ErrorCode.QUERY_INVALID, "a directive is a JSON object");
+            throw error(ErrorCode.QUERY_INVALID, "a directive must be a JSON object");
         }
         read(struct);
     }

@@ -65,7 +65,7 @@ final class FromClause {
             if (!aliases.add(term.alias())) {
                 throw preparation.error(
                         QUERY_EVALUATION,
-                        "two collections are called " + term.alias() + "; give one of them another name with AS",
+                        "two collections are named " + term.alias() + "; give one of them an alias with AS",
                         term.at());
             }
         }

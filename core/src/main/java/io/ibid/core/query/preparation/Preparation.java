@@ -107,7 +107,7 @@ public final class Preparation {
             case Command.RemoteQuery remote ->
                 throw error(
                         QUERY_UNSUPPORTED,
-                        "SYNC CONTEXT is answered by servers, at POST /api/v5/sync/remote_execute",
+                        "SYNC CONTEXT runs only on a server; send it to POST /api/v5/sync/remote_execute",
                         remote.at());
         };
     }
@@ -191,7 +191,7 @@ public final class Preparation {
             Command.Hint hint = hints.get(i);
             for (Command.Hint earlier : hints.subList(0, i)) {
                 if (isIds(earlier) == isIds(hint) && (isIds(hint) || earlier.getClass() == hint.getClass())) {
-                    throw error(QUERY_INVALID, "a collection has one USE clause of a kind", hint.at());
+                    throw error(QUERY_INVALID, "a collection may have only one USE clause of each kind", hint.at());
                 }
             }
         }

@@ -310,7 +310,8 @@ public final class SelectPlanner {
             } else if (!wildcard) {
                 throw error(
                         QUERY_EVALUATION,
-                        "MISSING leaves a field out of a wildcard; there must be one, " + aliases.getFirst() + ".*",
+                        "MISSING excludes a field from a wildcard, but the projection has none; add "
+                                + aliases.getFirst() + ".*",
                         item.written().at());
             }
         }

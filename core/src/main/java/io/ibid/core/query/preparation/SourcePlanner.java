@@ -123,7 +123,7 @@ final class SourcePlanner {
                     if (values.size() == 1 && values.getFirst() instanceof Expression.Parameter parameter) {
                         String name = parameter.name();
                         arrayWarnings.put(
-                                name, "USE IDS :" + name + " takes the array for one id; write USE IDS LIST :" + name);
+                                name, "USE IDS :" + name + " treats the array as one id; write USE IDS LIST :" + name);
                     }
                     ids = new Plan.Ids.Hinted(values.stream()
                             .map(value -> compiled(binder.bindConstant(value, "USE IDS")))

@@ -55,7 +55,7 @@ final class Hints {
             case '|' -> ", write OR, or || to join strings";
             case '!' -> ", write NOT";
             default ->
-                Character.isLetter(codePoint) ? "; a name with other letters than a to z stands in backticks" : "";
+                Character.isLetter(codePoint) ? "; quote a name in backticks if it has letters other than a to z" : "";
         };
     }
 }

@@ -187,7 +187,7 @@ final class OperandParser {
             arguments.add(expressions.parse());
             highest = expressions.height();
         }
-        in.expect(TokenKind.FROM, "the function that takes one text stands in backticks, `trim`(text)");
+        in.expect(TokenKind.FROM, "to trim a single string, quote the function name in backticks: `trim`(text)");
         arguments.addFirst(expressions.parse());
         expressions.rise(Math.max(highest, expressions.height()));
         in.expect(TokenKind.CLOSE);
@@ -325,7 +325,7 @@ final class OperandParser {
         in.skip();
         Expression element = expressions.parse();
         int highest = expressions.height();
-        in.expect(TokenKind.FOR, "a field called array stands in backticks here");
+        in.expect(TokenKind.FOR, "to refer to a field named array, quote it in backticks");
         Expression.Loop loop = loop();
         highest = Math.max(highest, expressions.height());
         Expression condition = comprehensionEnd(highest);
@@ -336,7 +336,7 @@ final class OperandParser {
         in.skip();
         Expression name = expressions.parse();
         int highest = expressions.height();
-        in.expect(TokenKind.COLON, "a field called object stands in backticks here");
+        in.expect(TokenKind.COLON, "to refer to a field named object, quote it in backticks");
         Expression value = expressions.parse();
         highest = Math.max(highest, expressions.height());
         in.expect(TokenKind.FOR);

@@ -98,7 +98,7 @@ public final class Parser {
     /** The leading directive comment, where there is one. */
     private Command.@Nullable Directive directive(Command.@Nullable Directive before) {
         if (before != null && in.is(TokenKind.DIRECTIVE)) {
-            throw in.error("a statement has one directive comment");
+            throw in.error("a statement may have only one directive comment");
         }
         return in.is(TokenKind.DIRECTIVE) ? in.directive() : before;
     }
@@ -167,7 +167,7 @@ public final class Parser {
         }
         Command.Directive directive = directive(outer);
         if (!isQueryStart()) {
-            throw in.expected("a statement that ADVISE can help");
+            throw in.expected("a statement that ADVISE supports");
         }
         return new Command.Advise(at, provision, command(directive));
     }

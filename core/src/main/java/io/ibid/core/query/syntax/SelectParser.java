@@ -23,7 +23,7 @@ final class SelectParser {
         Command.Directive directive = leading;
         if (in.is(TokenKind.DIRECTIVE)) {
             if (leading != null) {
-                throw in.error("a statement has one directive comment");
+                throw in.error("a statement may have only one directive comment");
             }
             directive = in.directive();
         }

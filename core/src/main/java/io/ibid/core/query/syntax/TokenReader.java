@@ -223,13 +223,13 @@ final class TokenReader {
         }
         boolean isName = wanted.equals("identifier") || wanted.equals("an expression");
         if (isName && kind().isReserved() && !beginsOperand(kind(1))) {
-            return ", which is reserved; in backticks it is a name";
+            return ", which is a reserved word; quote it in backticks to use it as a name";
         }
         boolean isDoubled = kind() == TokenKind.STRING_LITERAL
                 && index > 0
                 && tokens.kind(index - 1) == TokenKind.STRING_LITERAL
                 && tokens.end(index - 1) == tokens.start(index);
-        return isDoubled ? "; inside a string a quote is written with a backslash before it" : "";
+        return isDoubled ? "; escape a quote inside a string with a backslash" : "";
     }
 
     private static boolean beginsOperand(TokenKind next) {

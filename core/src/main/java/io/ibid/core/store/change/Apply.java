@@ -339,7 +339,7 @@ public final class Apply {
         if (outcome.equivocations() > 0 && !hasWarned) {
             hasWarned = true;
             log.warn(
-                    "store {} has other values than this one for the same write of document {} in {}: one of them was forged or damaged",
+                    "store {} has different values than this store for the same write to document {} in {}: one copy is forged or corrupt",
                     base.names().stores.name(supplier),
                     staged.key().id(),
                     staged.key().collection());

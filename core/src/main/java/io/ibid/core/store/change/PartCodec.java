@@ -41,7 +41,7 @@ public final class PartCodec {
                         case PUT -> new Batch.Put(key, in.blob());
                         case REMOVE -> new Batch.Remove(key);
                         case REMOVE_ONCE -> new Batch.RemoveOnce(key);
-                        default -> throw new MalformedException("a part with a write of the unknown kind " + kind);
+                        default -> throw new MalformedException("a staged part has a write of unknown kind " + kind);
                     });
         }
         return operations;

@@ -162,7 +162,7 @@ public final class Parts {
     }
 
     public static String missing(Metadata.Applying applying) {
-        return "this part of the change that makes commit " + applying.commit() + " is missing";
+        return "this part of the staged commit " + applying.commit() + " is missing";
     }
 
     private static void clear(Storage storage) {

@@ -261,7 +261,10 @@ final class TableWriter {
                     : Metadata.Count.read(base.snapshot(), collection);
             Metadata.Count after = new Metadata.Count(before.existing() + changes[0], before.husks() + changes[1]);
             if (after.existing() < 0 || after.husks() < 0) {
-                throw Corruption.of(Keys.meta(Keys.COUNT, collection), "fewer documents than were removed", null);
+                throw Corruption.of(
+                        Keys.meta(Keys.COUNT, collection),
+                        "the count is lower than the number of removed documents",
+                        null);
             }
             batch.put(Keys.meta(Keys.COUNT, collection), after.encode());
         });

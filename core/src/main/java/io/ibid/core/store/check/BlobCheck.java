@@ -33,7 +33,8 @@ final class BlobCheck {
                 commit >= 0 && commit <= image.head().commit(),
                 TABLE,
                 key,
-                "it was written at commit " + commit + ", of " + image.head().commit() + " there are");
+                "it was written at commit " + commit + ", but the newest commit is "
+                        + image.head().commit());
         switch (key[1]) {
             case Keys.BLOB_HEAD -> BlobTable.Head.decode(in);
             case Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT ->
@@ -41,7 +42,7 @@ final class BlobCheck {
                         image.snapshot().get(Keys.attachment(Keys.BLOB_HEAD, id)) != null,
                         TABLE,
                         key,
-                        "nothing else is known of the content " + id);
+                        "there is no header for the attachment " + id);
             default -> check.add(TABLE, key, "its kind is unknown");
         }
     }
@@ -52,7 +53,7 @@ final class BlobCheck {
                 References.of(image.record(document)).contains(id),
                 TABLE,
                 key,
-                "the document " + document + " has no token of " + id);
+                "the document " + document + " has no token for the attachment " + id);
     }
 
     /** Every token of a document is noted. */
@@ -62,7 +63,7 @@ final class BlobCheck {
                     image.snapshot().get(Keys.reference(id, collection, record.id())) != null,
                     "documents",
                     key,
-                    "its token of " + id + " is not noted in the table of attachments");
+                    "its token for " + id + " is missing from the attachment table");
         }
     }
 }

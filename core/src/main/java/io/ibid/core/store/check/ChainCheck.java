@@ -33,7 +33,7 @@ final class ChainCheck {
     }
 
     private void commit(byte[] key, long commit, byte[] value) {
-        check.expect(value.length == CommitChain.TAIL_BYTES, TABLE, key, "it has not 4 bytes");
+        check.expect(value.length == CommitChain.TAIL_BYTES, TABLE, key, "its value is not 4 bytes long");
         check.expect(
                 commit >= 1 && commit <= headCommit && commit / CommitChain.BLOCK == headCommit / CommitChain.BLOCK,
                 TABLE,
@@ -55,14 +55,15 @@ final class ChainCheck {
                 present > 0 && value.length == header + present * CommitChain.TAIL_BYTES,
                 TABLE,
                 key,
-                "it holds another number of commits than it says");
+                "its length does not match its number of commits");
         if (last >= 0 && value.length == header + present * CommitChain.TAIL_BYTES) {
             int tail = ByteBuffer.wrap(value).getInt(CommitChain.tailOffset(value, last));
-            check.expect(tail == CommitChain.tail(value), TABLE, key, "its last commit is not where the block ends");
+            check.expect(
+                    tail == CommitChain.tail(value), TABLE, key, "its last commit does not match the end of the block");
         }
         check.expect(lastBlock < 0 || block == lastBlock + 1, TABLE, key, "the block before it is missing");
         check.expect(
-                block < headCommit / CommitChain.BLOCK, TABLE, key, "it lies behind the newest commit " + headCommit);
+                block < headCommit / CommitChain.BLOCK, TABLE, key, "it is ahead of the newest commit " + headCommit);
         lastBlock = block;
     }
 
@@ -75,7 +76,7 @@ final class ChainCheck {
                     CommitChain.tail(newest) == CommitChain.tail(image.head().link()),
                     TABLE,
                     key,
-                    "it differs from the chain's end in the metadata");
+                    "it differs from the end of the chain in the metadata");
         }
         long blocks = headCommit / CommitChain.BLOCK;
         check.expect(

@@ -129,7 +129,7 @@ public final class Check {
     private void unknown(byte[] from, byte @Nullable [] to) {
         try (Cursor cursor = snapshot.scan(from, to, false)) {
             if (cursor.next()) {
-                add("unknown", cursor.key(), "no table has keys like this one");
+                add("unknown", cursor.key(), "the key belongs to no table");
             }
         }
     }

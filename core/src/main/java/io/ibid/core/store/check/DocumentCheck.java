@@ -56,13 +56,13 @@ final class DocumentCheck {
                 record.commit() >= 1 && record.commit() <= image.head().commit(),
                 TABLE,
                 key,
-                "its commit " + record.commit() + " is not one of the "
-                        + image.head().commit() + " there are");
+                "its commit " + record.commit() + " is not between 1 and the newest commit "
+                        + image.head().commit());
         Document document = record.document();
         causality(key, record, document);
         long now = record.isTombstone() ? HybridClock.at((record.tombstoneHour() + 1) * HOUR_MS - 1) : 0;
         byte[] again = writer.encode(document, record.commit(), now).at(record.commit());
-        check.expect(Arrays.equals(value, again), TABLE, key, "its value and its causal part do not agree");
+        check.expect(Arrays.equals(value, again), TABLE, key, "its value does not match its causal metadata");
         return record;
     }
 

@@ -145,7 +145,7 @@ final class DocumentRebuild {
         DocumentKey document = image.documentKey(key, 1);
         int collection = image.collection(document.collection());
         long commit = Eviction.decode(new ByteReader(value)).commit();
-        Corruption.check(commit >= 0 && commit <= image.head().commit(), key, "its commit is not in the store");
+        Corruption.check(commit >= 0 && commit <= image.head().commit(), key, "its commit is missing from the store");
         if (commit == 0) {
             return;
         }

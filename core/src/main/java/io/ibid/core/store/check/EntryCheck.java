@@ -50,7 +50,7 @@ final class EntryCheck {
         }
         Entry entry = index.format().read(key, value);
         DocumentKey document = new DocumentKey(index.shape().collection(), entry.id());
-        check.expect(entry.isSound(), TABLE, key, "its flags fit no entry");
+        check.expect(entry.isSound(), TABLE, key, "its flags are invalid");
         Record record = image.record(document);
         List<Entry> entries =
                 record == null || !index.reaches(document.id()) ? List.of() : DocumentEntries.of(index, record);
@@ -58,7 +58,7 @@ final class EntryCheck {
                 entries.stream().anyMatch(expected -> Arrays.equals(expected.key(), key)),
                 TABLE,
                 key,
-                "it is left over: " + named(index, document.id()));
+                "it is orphaned: " + named(index, document.id()));
     }
 
     private static String named(Index index, DocumentId id) {

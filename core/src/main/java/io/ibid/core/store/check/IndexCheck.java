@@ -48,19 +48,19 @@ final class IndexCheck {
         Record record = image.record(collection, new DocumentKey(name, id));
         if (change.evicted()) {
             Eviction eviction = image.eviction(collection, id);
-            check.expect(record == null, "changes", key, "it says evicted, but the document is there");
+            check.expect(record == null, "changes", key, "it marks the document as evicted, but the document exists");
             check.expect(
                     eviction != null && eviction.commit() == commit,
                     "changes",
                     key,
-                    "it says evicted, but the table of evicted documents does not");
+                    "it marks the document as evicted, but the eviction table has no such entry");
         } else {
             check.expect(record != null, "changes", key, "its document does not exist");
             check.expect(
                     record == null || record.commit() == commit,
                     "changes",
                     key,
-                    "its document changed at another commit: it stands in the index twice");
+                    "its document changed at another commit, so the change index lists it twice");
         }
     }
 
@@ -72,7 +72,7 @@ final class IndexCheck {
         DocumentId id = DocumentId.readOrderedKey(in);
         in.expectEnd();
         Eviction eviction = Eviction.decode(new ByteReader(value));
-        check.expect(!eviction.isVoid(), "evicted", key, "it remembers nothing");
+        check.expect(!eviction.isVoid(), "evicted", key, "the eviction record is empty");
         if (eviction.commit() == 0) {
             return;
         }
@@ -111,12 +111,12 @@ final class IndexCheck {
         String name = image.names().collections.name(collection);
         DocumentId id = DocumentId.readOrderedKey(in);
         in.expectEnd();
-        check.expect(value.length == 0, "tombstones", key, "it has a value");
+        check.expect(value.length == 0, "tombstones", key, "its value should be empty");
         Record record = image.record(collection, new DocumentKey(name, id));
         check.expect(
                 record != null && record.isTombstone() && record.tombstoneHour() == hour,
                 "tombstones",
                 key,
-                "there is no tombstone of that hour");
+                "there is no tombstone for that hour");
     }
 }

@@ -32,7 +32,7 @@ final class MetadataCheck {
                         Metadata.Identity.decode(in).deviceKey().length == StoreIdentity.KEY_LENGTH,
                         TABLE,
                         key,
-                        "its device key has not 33 bytes");
+                        "its device key is not 33 bytes long");
             case Keys.LEASE, Keys.EVICTIONS, Keys.REAPED, Keys.INDEX_NUMBER -> {
                 in.varint();
                 in.expectEnd();
@@ -42,7 +42,7 @@ final class MetadataCheck {
                 in.expectEnd();
             }
             case Keys.COUNT -> counts.put(Keys.reader(key).skip(1).fixed32(), Metadata.Count.decode(in));
-            default -> check.add(TABLE, key, "no metadata is called so");
+            default -> check.add(TABLE, key, "unknown metadata key");
         }
     }
 
@@ -53,7 +53,7 @@ final class MetadataCheck {
                 counted == evictions,
                 TABLE,
                 Keys.meta(Keys.EVICTIONS),
-                "it counts " + counted + " evicted documents, there are " + evictions);
+                "it counts " + counted + " evicted documents, but there are " + evictions);
         for (int collection = 1; collection <= image.collections(); collection++) {
             long[] found = documents.getOrDefault(collection, new long[2]);
             Metadata.Count count = counts.getOrDefault(collection, Metadata.Count.NONE);
@@ -61,8 +61,8 @@ final class MetadataCheck {
                     count.existing() == found[0] && count.husks() == found[1],
                     TABLE,
                     Keys.meta(Keys.COUNT, collection),
-                    "it counts " + count.existing() + " documents and " + count.husks() + " husks of "
-                            + image.names().collections.name(collection) + ", there are " + found[0] + " and "
+                    "it counts " + count.existing() + " documents and " + count.husks() + " husks in "
+                            + image.names().collections.name(collection) + ", but there are " + found[0] + " and "
                             + found[1]);
         }
     }

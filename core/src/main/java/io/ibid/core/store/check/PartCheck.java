@@ -31,7 +31,7 @@ final class PartCheck {
             if (applying != null) {
                 all(check, applying, cursor, Metadata.head(snapshot).commit());
             } else if (cursor.next()) {
-                check.add(TABLE, cursor.key(), "it belongs to no change that is under way");
+                check.add(TABLE, cursor.key(), "it belongs to no staged commit");
             }
         }
         return applying != null;
@@ -42,11 +42,14 @@ final class PartCheck {
         check.add(
                 TABLE,
                 entry,
-                "the change that makes commit " + applying.commit()
-                        + " is half written and cannot be finished, so nothing else was checked");
+                "the staged commit " + applying.commit()
+                        + " is partly written and cannot be completed, so nothing else was checked");
         check.expect(
-                applying.commit() > head, TABLE, entry, "it makes commit " + applying.commit() + " behind " + head);
-        check.expect(applying.written() < applying.parts(), TABLE, entry, "it says that nothing is left to do");
+                applying.commit() > head,
+                TABLE,
+                entry,
+                "it stages commit " + applying.commit() + ", but the newest commit is already " + head);
+        check.expect(applying.written() < applying.parts(), TABLE, entry, "it has no parts left to apply");
         boolean more = cursor.next();
         for (int number = applying.written(); number < applying.parts(); number++) {
             byte[] key = Keys.part(applying.commit(), number);
@@ -58,7 +61,7 @@ final class PartCheck {
             }
         }
         if (more) {
-            check.add(TABLE, cursor.key(), "it is no part of the change that is under way");
+            check.add(TABLE, cursor.key(), "it is not a part of the staged commit");
         }
     }
 

@@ -19,13 +19,14 @@ final class PartnerCheck {
     }
 
     void token(byte[] key, byte[] value) {
-        check.expect(key.length == 1 + StoreId.LENGTH, "tokens", key, "its key is no store id");
+        check.expect(key.length == 1 + StoreId.LENGTH, "tokens", key, "its key is not a store id");
         long ownCommit = new ByteReader(value).varint();
         check.expect(
                 ownCommit >= 0 && ownCommit <= image.head().commit(),
                 "tokens",
                 key,
-                "it was written at commit " + ownCommit + ", of " + image.head().commit() + " there are");
+                "it was written at commit " + ownCommit + ", but the newest commit is "
+                        + image.head().commit());
     }
 
     void acknowledgement(byte[] key, byte[] value) {
@@ -45,7 +46,8 @@ final class PartnerCheck {
                 commit >= 0 && commit <= image.head().commit(),
                 "acknowledgements",
                 key,
-                "it was noted at commit " + commit + ", of " + image.head().commit() + " there are");
+                "it was recorded at commit " + commit + ", but the newest commit is "
+                        + image.head().commit());
     }
 
     private void acknowledged(byte[] key, ByteReader in, byte[] value) {
@@ -56,7 +58,7 @@ final class PartnerCheck {
                 row.commit() >= 0 && row.commit() <= image.head().commit(),
                 "acknowledgements",
                 key,
-                "it acknowledges commit " + row.commit() + ", of "
-                        + image.head().commit() + " there are");
+                "it acknowledges commit " + row.commit() + ", but the newest commit is "
+                        + image.head().commit());
     }
 }

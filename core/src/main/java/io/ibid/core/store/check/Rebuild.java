@@ -183,7 +183,7 @@ public final class Rebuild {
             if (Arrays.equals(key, Keys.meta(letter, names.size() + 1)) && isName.test(name) && names.add(name)) {
                 writes.batch().put(key, name);
             } else {
-                source.dropped(key, "its dictionary is damaged here or before");
+                source.dropped(key, "its dictionary is damaged at or before this entry");
             }
         });
     }

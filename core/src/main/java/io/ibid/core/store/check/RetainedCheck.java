@@ -47,7 +47,8 @@ final class RetainedCheck {
             case RetainedKeys.REFERENCE -> {
                 AttachmentId id = BlobTable.idOf(key);
                 Record copy = retained.read(image.documentKey(key, 2 + AttachmentId.LENGTH));
-                check.expect(References.of(copy).contains(id), TABLE, key, "the copy has no token of " + id);
+                check.expect(
+                        References.of(copy).contains(id), TABLE, key, "the copy has no token for the attachment " + id);
             }
             case RetainedKeys.SIZE -> {} // compared in finish
             default -> check.add(TABLE, key, "its kind is unknown");
@@ -65,18 +66,18 @@ final class RetainedCheck {
                         value, writer.encode(copy.document(), copy.commit(), 0).at(copy.commit())),
                 TABLE,
                 key,
-                "its value and its causal part do not agree");
+                "its value does not match its causal metadata");
         check.expect(
                 image.snapshot().get(RetainedKeys.order(copy.commit(), collection, copy.id())) != null,
                 TABLE,
                 key,
-                "it is missing from the order of evictions, so it would never be sent");
+                "it is missing from the eviction queue, so it would never be sent");
         for (AttachmentId id : References.of(copy)) {
             check.expect(
                     image.snapshot().get(RetainedKeys.reference(id, collection, copy.id())) != null,
                     TABLE,
                     key,
-                    "its token of " + id + " is not noted");
+                    "its token for " + id + " is not recorded");
         }
     }
 
@@ -87,7 +88,7 @@ final class RetainedCheck {
                     retained.sizes().equals(found),
                     TABLE,
                     sizes,
-                    "it counts " + retained.sizes() + ", there are " + found);
+                    "it counts " + retained.sizes() + ", but there are " + found);
         } catch (IbidException e) {
             check.add(TABLE, sizes, String.valueOf(e.getMessage()));
         }

@@ -135,7 +135,7 @@ public final class Reaper {
                 DocumentKey key = image.documentKey(cursor.key(), 1 + Integer.BYTES);
                 Record record = image.record(key);
                 if (record == null || !record.isTombstone()) {
-                    throw Corruption.of(cursor.key(), "there is no tombstone of it", null);
+                    throw Corruption.of(cursor.key(), "the document has no tombstone", null);
                 }
                 if (guard.mayForget(key, record.commit())) {
                     Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))

@@ -100,7 +100,7 @@ public final class CommitChain {
         byte[] entryKey = Keys.chainEntry(commit);
         byte[] entry = snapshot.get(entryKey);
         if (entry != null) {
-            Corruption.check(entry.length == TAIL_BYTES, entryKey, "it has not 4 bytes");
+            Corruption.check(entry.length == TAIL_BYTES, entryKey, "its value is not 4 bytes long");
             return OptionalInt.of(tail(entry));
         }
         byte[] blockKey = Keys.chainBlock(commit / BLOCK);
@@ -108,13 +108,13 @@ public final class CommitChain {
         if (block == null) {
             return OptionalInt.empty();
         }
-        Corruption.check(block.length >= LINK_BYTES + BITMAP_BYTES, blockKey, "it is cut off");
+        Corruption.check(block.length >= LINK_BYTES + BITMAP_BYTES, blockKey, "it is truncated");
         int place = (int) (commit % BLOCK);
         if (!isPresent(block, place)) {
             return OptionalInt.empty();
         }
         int at = tailOffset(block, place);
-        Corruption.check(at + TAIL_BYTES <= block.length, blockKey, "it is cut off");
+        Corruption.check(at + TAIL_BYTES <= block.length, blockKey, "it is truncated");
         return OptionalInt.of(ByteBuffer.wrap(block).getInt(at));
     }
 

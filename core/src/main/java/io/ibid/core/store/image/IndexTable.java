@@ -44,7 +44,7 @@ public final class IndexTable {
             while (cursor.next()) {
                 byte[] key = cursor.key();
                 int number = Keys.reader(key).skip(1).fixed32();
-                Corruption.check(number >= 1 && number <= lastNumber, key, "this number was never given");
+                Corruption.check(number >= 1 && number <= lastNumber, key, "this index number was never assigned");
                 indexes.add(Corruption.read(key, () -> Index.decode(number, cursor.value())));
             }
         }

@@ -93,7 +93,7 @@ public final class Metadata {
                 if (cursor.next()) {
                     throw new IbidException(
                             ErrorCode.STORE_FORMAT,
-                            "The storage holds something, but no format version: it is not a store of this software");
+                            "Cannot open the store: it has data but no format version, so it is not an Ibid store");
                 }
             }
             return false;
@@ -102,8 +102,8 @@ public final class Metadata {
         if (!found.equals(MAGIC + " " + FORMAT)) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
-                    "The store has the format \"" + found + "\"; this version reads \"" + MAGIC + " " + FORMAT
-                            + "\" only");
+                    "Cannot open the store: its format is \"" + found + "\", and this version reads only \"" + MAGIC
+                            + " " + FORMAT + "\"");
         }
         return true;
     }

@@ -104,7 +104,7 @@ final class EntryReader {
         System.arraycopy(key, idAt, stored, documents.length, stored.length - documents.length);
         byte[] value = image.snapshot().get(stored);
         if (value == null) {
-            throw Corruption.of(key, "an index has an entry of a document that does not exist", null);
+            throw Corruption.of(key, "an index entry refers to a document that does not exist", null);
         }
         return image.record(stored, index.shape().collection(), documents.length, value);
     }

@@ -24,7 +24,7 @@ public interface SystemCollection {
      * @throws IbidException it does not, the row is not what it takes, or there is one like it
      */
     default @Nullable DocumentId insert(Value.Struct row, Target.Conflict policy) {
-        throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "system:" + name() + " takes no rows");
+        throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "system:" + name() + " does not support INSERT");
     }
 
     /** Removes a row, where the collection lets statements do that; false when there is none of that id. */

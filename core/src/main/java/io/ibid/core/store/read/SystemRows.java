@@ -75,7 +75,7 @@ public final class SystemRows implements SystemTarget {
     public @Nullable DocumentId insert(String given, Value.Struct row, Target.Conflict policy) {
         SystemCollection collection = registered.get(ALIASES.getOrDefault(given, given));
         if (collection == null) {
-            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "there is no system:" + given + " here");
+            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "system:" + given + " does not exist on this peer");
         }
         return collection.insert(row, policy);
     }

@@ -28,7 +28,7 @@ public final class AttachmentId implements Comparable<AttachmentId> {
     /** The id of these 34 bytes; IllegalArgumentException when they are none. */
     public static AttachmentId of(byte[] bytes) {
         if (bytes.length != LENGTH || bytes[0] != PREFIX[0] || bytes[1] != PREFIX[1]) {
-            throw new IllegalArgumentException("an attachment's id has " + LENGTH + " bytes and begins with EA");
+            throw new IllegalArgumentException("an attachment id must have " + LENGTH + " bytes and begin with EA");
         }
         return new AttachmentId(bytes.clone());
     }

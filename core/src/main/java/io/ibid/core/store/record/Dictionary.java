@@ -67,7 +67,7 @@ public final class Dictionary<T> {
         int known = size;
         if (number < 1 || number > known) {
             throw new MalformedException(
-                    "Unknown " + kind + " number " + Long.toUnsignedString(number) + " of " + known);
+                    "Unknown " + kind + " number " + Long.toUnsignedString(number) + "; the dictionary has " + known);
         }
         return parent != null && number <= inherited ? parent.name(number) : (T) names[(int) number - 1 - inherited];
     }

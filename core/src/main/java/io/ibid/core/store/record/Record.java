@@ -110,7 +110,7 @@ public final class Record {
             byte[] bytes,
             int end) {
         if (end < 3 || (bytes[0] & ~RecordFlags.ALL) != 0) {
-            throw Corruption.of(storedKey.get(), "no record begins with these flags", null);
+            throw Corruption.of(storedKey.get(), "its record flags are invalid", null);
         }
         ByteReader in = new ByteReader(bytes, 1, end);
         long commit = Corruption.read(storedKey, in::varint);
@@ -276,7 +276,7 @@ public final class Record {
         if (Cbor.read(in) instanceof Value.Struct fields) {
             return new Tombstone(hour, new Hint(fields));
         }
-        throw new MalformedException("A routing hint that is no struct");
+        throw new MalformedException("The routing hint is not an object");
     }
 
     Ablation ablation() {

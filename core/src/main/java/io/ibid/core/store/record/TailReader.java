@@ -117,7 +117,7 @@ final class TailReader {
             int actor = in.varint(vv.size() - 1);
             long distance = in.varint();
             if (Long.compareUnsigned(distance, vv.hlc(actor)) >= 0) {
-                throw new MalformedException("An event before the beginning of time");
+                throw new MalformedException("An event has a timestamp before the epoch");
             }
             eventDots[i] = new Dot(vv.hlc(actor) - distance, vv.actor(actor));
             eventCommits[i] = absolute(in.varint());
@@ -131,7 +131,8 @@ final class TailReader {
 
     private Dot event(long index) {
         if (index < 0 || index >= eventDots.length) {
-            throw new MalformedException("Event " + index + " of " + eventDots.length);
+            throw new MalformedException(
+                    "Event index " + index + " is out of range; the record has " + eventDots.length);
         }
         return eventDots[(int) index];
     }
@@ -147,7 +148,7 @@ final class TailReader {
             for (int i = in.count(5); i > 0; i--) {
                 SlotKey key = CellCodec.readKey(in);
                 if (slots.get(key) != null) {
-                    throw new MalformedException("The slot " + key + " stands in the record twice");
+                    throw new MalformedException("The slot " + key + " appears twice in the record");
                 }
                 slots.put(key, exception(key, dots));
             }
@@ -183,7 +184,7 @@ final class TailReader {
     Dot nextEvent() {
         Dot dot = nextEventOrException();
         if (dot == null) {
-            throw new MalformedException("A cell without an event");
+            throw new MalformedException("A cell has no event");
         }
         return dot;
     }

@@ -69,7 +69,7 @@ class LegacyConditionTest {
     @ParameterizedTest
     @CsvSource(delimiter = '§', quoteCharacter = '~', textBlock = """
             color = 'red'              §  7 § equality is written `==`
-            a == 1 AND b == 2          §  8 § both conditions: `&&`
+            a == 1 AND b == 2          §  8 § AND is written `&&`
             a == 1 & b == 2            §  8 § `&&`
             a == 1 or b == 2           §  8 § `||`
             not a == 1                 §  1 § negated by `!`
@@ -79,22 +79,22 @@ class LegacyConditionTest {
             a == 1 ORDER BY b          §  8 § `sort(...)`
             a == :b                    §  6 § `$args.name`
             `a` == 1                   §  1 § `a['b-c']`
-            a + 1 == 2                 §  3 § does not calculate
-            a - 1 == 2                 §  3 § does not calculate
+            a + 1 == 2                 §  3 § has no arithmetic
+            a - 1 == 2                 §  3 § has no arithmetic
             1 < a < 3                  §  7 § joined with `&&`
-            SELECT * FROM cars         §  8 § does not calculate
-            SELECT a FROM cars         §  1 § goes to `execute`
-            a == 'red                  §  6 § the string has no end
-            a == '\\d'                 §  7 § a backslash itself is written `\\\\`
+            SELECT * FROM cars         §  8 § has no arithmetic
+            SELECT a FROM cars         §  1 § pass a DQL statement to `execute`
+            a == 'red                  §  6 § unterminated string
+            a == '\\d'                 §  7 § a backslash is written `\\\\`
             (a == 1                    §  8 § the `(` at 1 is not closed
             a == [1, 2                 § 11 § the list at 6 is not closed
             contain(a, 1)              §  1 § did you mean `contains`?
-            lower(a) == 'b'            §  1 § there are contains, starts_with, ends_with, regex
+            lower(a) == 'b'            §  1 § the functions are contains, starts_with, ends_with, regex
             contains(a)                § 11 § takes two arguments
             a == $args.color           §  6 § Argument $args.color was not provided
             a == $args                 §  6 § needs the name of an argument
             a.                         §  3 § expected the name of a field, found the end
-            a[b] == 1                  §  3 § expected a string or the place in a list
+            a[b] == 1                  §  3 § expected a string or a list index
             a ==                       §  5 § found the end
             """)
     void what_is_no_condition_is_refused_with_its_place_and_a_hint(String text, int column, String hint) {
