@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ibid</groupId>
   <artifactId>ibid</artifactId>
@@ -7,6 +7,18 @@
   <packaging>pom</packaging>
   <name>Ibid</name>
   <description>An offline-first document database that syncs peer to peer and with a server</description>
+  <url>${ibid.url}</url>
+  <licenses>
+    <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license>
+  </licenses>
+  <developers>
+    <developer><name>The Ibid authors</name><url>${ibid.url}</url></developer>
+  </developers>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false">
+    <url>${ibid.url}</url>
+    <connection>scm:git:${ibid.url}.git</connection>
+    <developerConnection>scm:git:${ibid.url}.git</developerConnection>
+  </scm>
 
   <modules>
     <module>core</module>
@@ -21,6 +33,8 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The address of the public repository. Ibid has none yet, and the profile `central` refuses to publish without one. -->
+    <ibid.url/>
 
     <archunit>1.5.0</archunit>
     <assertj>3.27.7</assertj>
@@ -31,6 +45,7 @@
     <fastcsv>4.4.0</fastcsv>
     <helidon>4.5.0</helidon>
     <jackson>2.20.1</jackson>
+    <jetbrains.annotations>26.1.0</jetbrains.annotations>
     <jline>3.30.16</jline>
     <jmh>1.37</jmh>
     <jspecify>1.0.0</jspecify>
@@ -88,6 +103,7 @@
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback}</version></dependency>
+      <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId><version>${jetbrains.annotations}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify}</version></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj}</version></dependency>
@@ -111,18 +127,43 @@
     <directory>${project.basedir}/${ibid.target}</directory>
     <pluginManagement>
       <plugins>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
         <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><groupId>io.github.git-commit-id</groupId><artifactId>git-commit-id-maven-plugin</artifactId><version>9.0.2</version></plugin>
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <!-- Adds the module descriptor to the finished jar, so that the compiler and the tests stay on the class path. -->
+        <plugin>
+          <groupId>org.moditect</groupId>
+          <artifactId>moditect-maven-plugin</artifactId>
+          <version>1.2.2.Final</version>
+          <executions>
+            <execution>
+              <id>module-descriptor</id>
+              <phase>package</phase>
+              <goals><goal>add-module-info</goal></goals>
+              <configuration>
+                <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
+                <jvmVersion>base</jvmVersion>
+                <overwriteExistingFiles>true</overwriteExistingFiles>
+                <!-- A jar that was up to date has its descriptor already. -->
+                <failOnWarning>false</failOnWarning>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -188,7 +229,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>examples</module></modules>
+      <modules><module>.mvn/format</module><module>examples</module><module>distribution</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -234,6 +275,81 @@
       <properties>
         <ibid.target>target/fast</ibid.target>
       </properties>
+    </profile>
+    <profile>
+      <!-- ./ibid package -->
+      <id>archive</id>
+      <modules><module>distribution</module></modules>
+    </profile>
+    <profile>
+      <!-- ./ibid install -->
+      <id>libraries</id>
+      <modules><module>rocksdb</module></modules>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- The compiler has checked the comments of the API. -->
+              <doclint>none</doclint>
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <excludePackageNames>io.ibid.peer:io.ibid.peer.*</excludePackageNames>
+              <quiet>true</quiet>
+              <use>false</use>
+              <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+            </configuration>
+            <executions>
+              <execution><id>javadoc</id><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Signs the libraries and uploads them to Maven Central; see CONTRIBUTING.md. -->
+      <id>central</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>address</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>ibid.url</property>
+                      <regex>https://.+</regex>
+                      <message>Maven Central requires the address of the project: set ibid.url in pom.xml.</message>
+                      <regexMessage>Maven Central requires the address of the project: set ibid.url in pom.xml.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <executions>
+              <execution><id>sign</id><goals><goal>sign</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <extensions>true</extensions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>long</id>

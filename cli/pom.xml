@@ -16,12 +16,15 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId></dependency>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId></dependency>
+    <!-- Optional, which keeps both out of the archives. -->
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <!-- Sends the System.Logger of Helidon to the same log. It affects the whole JVM, so the library ibid-server does not bring it. -->
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

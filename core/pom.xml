@@ -8,6 +8,7 @@
   </parent>
   <artifactId>ibid-core</artifactId>
   <name>Ibid core</name>
+  <description>Ibid's engine: merging, storage, queries and the sync protocol. Internal; applications depend on ibid-peer.</description>
 
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
@@ -15,4 +16,10 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

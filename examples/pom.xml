@@ -10,6 +10,11 @@
   <name>Ibid examples</name>
   <description>Applications in the frameworks that their users have. Tests alone, so that nobody who only builds Ibid fetches those frameworks.</description>
 
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- The version of logback-classic, which the parent names. -->

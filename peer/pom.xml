@@ -8,6 +8,7 @@
   </parent>
   <artifactId>ibid-peer</artifactId>
   <name>Ibid peer</name>
+  <description>Ibid's Java SDK: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
 
   <properties>
     <!-- Many of these tests wait for time limits to pass. -->
@@ -20,6 +21,8 @@
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->
+    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><scope>test</scope></dependency>
@@ -29,6 +32,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- The comments of the API are held to what Javadoc takes without a warning; this costs the compiler next to nothing. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

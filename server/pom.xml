@@ -8,6 +8,7 @@
   </parent>
   <artifactId>ibid-server</artifactId>
   <name>Ibid server</name>
+  <description>Adds the HTTP API and sync over WebSocket to an application that embeds ibid-peer.</description>
 
   <properties>
     <!-- These tests mostly wait for time limits to pass. -->
@@ -19,8 +20,13 @@
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId></dependency>
-    <!-- Helidon logs through System.Logger; this brings it into the same log as everything else. -->
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

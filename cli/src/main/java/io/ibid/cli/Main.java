@@ -2,17 +2,22 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.Installation;
 import io.ibid.cli.terminal.OutputFailure;
 import io.ibid.core.error.IbidException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code ./ibid}: the root of all commands, and how each of them ends. */
 @Command(
@@ -24,7 +29,6 @@ import picocli.CommandLine.Spec;
         footer = {"  ./ibid demo", "", "./ibid COMMAND --help explains a command."},
         subcommands = {
             DemoCommand.class,
-            TestCommand.class,
             ServeCommand.class,
             PeerCommand.class,
             DqlCommand.class,
@@ -34,18 +38,24 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             SubscriptionsCommand.class,
             CheckCommand.class,
-            SimulateCommand.class,
-            BenchCommand.class,
-            ClasspathCommand.class,
-            InstallCommand.class,
-            ExampleCommand.class,
-            HelpCommand.class
+            KeygenCommand.class,
+            CompletionCommand.class
         })
 public final class Main implements Runnable {
+    /** The commands that need the sources, the build, the benchmarks or the simulator. */
+    private static final List<Class<?>> CHECKOUT_COMMANDS = List.of(
+            PackageCommand.class,
+            InstallCommand.class,
+            ClasspathCommand.class,
+            ExampleCommand.class,
+            TestCommand.class,
+            SimulateCommand.class,
+            BenchCommand.class);
+
     @CommandLine.Option(
             names = {"-V", "--version"},
             versionHelp = true,
-            description = "Print the version.")
+            description = "Print the version and the commit.")
     @SuppressWarnings("UnusedVariable") // picocli prints the version by itself
     private boolean version;
 
@@ -75,6 +85,11 @@ public final class Main implements Runnable {
 
     static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Main());
+        line.setCommandName(Installation.CURRENT.program());
+        if (Installation.CURRENT == Installation.CHECKOUT) {
+            CHECKOUT_COMMANDS.forEach(line::addSubcommand);
+        }
+        line.addSubcommand(HelpCommand.class);
         line.getSubcommands().values().forEach(Main::addHelp);
         addHelp(line);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(Console.isColourful() ? Ansi.ON : Ansi.OFF));
@@ -91,14 +106,19 @@ public final class Main implements Runnable {
         if (!line.getCommandSpec().optionsMap().containsKey("--help")) {
             line.addMixin("help", new HelpOption());
         }
+        UsageMessageSpec usage = line.getCommandSpec().usageMessage();
+        usage.footer(Stream.of(usage.footer()).map(Installation.CURRENT::adapt).toArray(String[]::new));
     }
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Name a command; ./ibid --help lists them");
+        throw new ParameterException(spec.commandLine(), "Name a command; " + spec.name() + " --help lists them");
     }
 
     private static int execute(CommandLine.ParseResult parsed) {
+        if (!parsed.unmatched().isEmpty()) { // picocli tolerates an unknown command when --help follows it
+            throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
+        }
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (OutputFailure failure) { // at a help, which is no command
@@ -109,12 +129,30 @@ public final class Main implements Runnable {
     private static int usage(ParameterException problem, String[] arguments) {
         CommandLine line = problem.getCommandLine();
         String command = line.getCommandSpec().qualifiedName(" ");
-        String sentence = sentence(problem);
+        String sentence = problem instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
+                ? unexpected(unmatched)
+                : sentence(problem);
         Console.error(line.getErr(), sentence);
         if (!sentence.contains("--help")) {
             line.getErr().println("See " + command + " --help.");
         }
         return CommandFailure.USAGE;
+    }
+
+    /** Describes a word that is neither a command nor an expected argument. */
+    private static String unexpected(UnmatchedArgumentException problem) {
+        CommandLine line = problem.getCommandLine();
+        String word = problem.getUnmatched().getFirst();
+        if (line.getParent() != null) {
+            return "unexpected argument '" + word + "'; quote an argument that contains blanks";
+        }
+        if (CHECKOUT_COMMANDS.stream()
+                .anyMatch(type -> type.getAnnotation(Command.class).name().equals(word))) {
+            return "the command '" + word + "' needs a checkout of Ibid's sources; run ./ibid " + word + " there";
+        }
+        List<String> similar = problem.getSuggestions();
+        return "unknown command '" + word + "'"
+                + (similar.isEmpty() ? "" : "; the most similar one is '" + similar.getFirst() + "'");
     }
 
     private static int failed(Exception problem, CommandLine line, CommandLine.ParseResult parsed) {

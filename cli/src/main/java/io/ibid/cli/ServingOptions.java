@@ -1,10 +1,12 @@
 package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.cli.terminal.Installation;
+import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.SharedKey;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,9 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
 final class ServingOptions {
+    private static final String KEYGEN_HINT = "; use the key file of the other peers, or create one with: "
+            + Installation.CURRENT.program() + " keygen FILE";
+
     @Option(
             names = "--data",
             required = true,
@@ -37,10 +42,9 @@ final class ServingOptions {
     @Option(
             names = "--shared-key",
             paramLabel = "FILE",
-            description = {
-                "A file with a P-256 private key in PKCS#8, as PEM or base64, that all peers of a group have. Connections"
-                        + " are then TLS, peers without the key get nothing, and other addresses than loopback are possible."
-            })
+            description =
+                    "The key file that all peers of a group share, as the command keygen creates it (P-256 in PKCS#8, as PEM or"
+                            + " base64). Connections then use TLS, reject peers without the key, and may leave this machine.")
     private @Nullable Path sharedKey;
 
     /** What the database is opened with, in addition. */
@@ -51,8 +55,11 @@ final class ServingOptions {
         }
         try {
             return options.sharing(SharedKey.parse(Files.readString(file)));
-        } catch (IOException | UncheckedIOException e) {
-            throw CommandFailure.usage("--shared-key " + file + " cannot be read: " + e.getMessage());
+        } catch (IOException e) {
+            throw CommandFailure.usage(
+                    "--shared-key " + file + " cannot be read: " + FileErrors.reason(e) + KEYGEN_HINT);
+        } catch (IbidException e) {
+            throw CommandFailure.failure("--shared-key " + file + ": " + e.getMessage() + KEYGEN_HINT);
         }
     }
 

@@ -1,14 +1,12 @@
 package io.ibid.cli;
 
-import java.util.Objects;
+import io.ibid.peer.runtime.Release;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version from the jar's manifest, and the JVM that runs it. */
+/** The output of {@code --version}: Ibid's version, the commit that it was built from, and the JVM's version. */
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        String version =
-                Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), "(development)");
-        return new String[] {"ibid " + version, "Java " + Runtime.version()};
+        return new String[] {"ibid " + Release.VERSION, "commit " + Release.commit(), "Java " + Runtime.version()};
     }
 }

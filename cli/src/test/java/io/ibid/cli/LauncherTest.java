@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the launcher does before it builds or starts anything. */
+/** The launcher of a checkout. A script stands in for Maven and for Java where a test gets that far. */
 class LauncherTest {
     private record Ended(int code, String out, String err) {}
 
@@ -78,21 +81,98 @@ class LauncherTest {
     }
 
     @Test
+    void the_launcher_ignores_cdpath() throws Exception {
+        Files.createSymbolicLink(folder.resolve("checkout"), launcher().getParent());
+        assertThat(run(Map.of("CDPATH", folder.toString()), Path.of("checkout/ibid"), "test", "--help")
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void a_copy_of_the_launcher_says_that_it_needs_its_checkout() throws Exception {
+        Ended ended = run(Files.copy(launcher(), folder.resolve("ibid")), "--help");
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.err()).contains("works only inside a checkout");
+    }
+
+    @Test
+    void a_folder_that_cannot_be_written_is_rejected_before_the_build() throws Exception {
+        Files.writeString(folder.resolve("file"), "");
+        assertThat(run(launcher(), "package", "--out", "file"))
+                .isEqualTo(new Ended(2, "", "error: --out file is not a folder that can be written to\n"));
+        assertThat(run(launcher(), "install", "--javadoc", "--repository=file/below"))
+                .isEqualTo(new Ended(2, "", "error: --repository file/below is not a folder that can be written to\n"));
+    }
+
+    @Test
     void java_takes_text_as_utf_8_where_no_locale_says_so() throws Exception {
-        Path jdk = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"999\"\n");
-        for (String program : List.of("java", "javac")) {
-            Path file = Files.writeString(jdk.resolve("bin").resolve(program), "#!/bin/sh\necho \"$LC_ALL\"\n");
-            assertThat(file.toFile().setExecutable(true)).isTrue();
+        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of("LC_ALL", "C"));
+        assertThat(run(environment, fakeCheckout(), "status").out()).isEqualTo("Java 21 in C.UTF-8\n");
+    }
+
+    @Test
+    void java_home_wins_over_a_newer_jdk_unless_it_is_too_old() throws Exception {
+        Path launcher = fakeCheckout();
+        Path newer = fakeJdk(999);
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(21).toString())), launcher, "status")
+                        .out())
+                .startsWith("Java 21 ");
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(17).toString())), launcher, "status")
+                        .out())
+                .startsWith("Java 999 ");
+    }
+
+    @Test
+    void only_a_changed_source_causes_a_build_whatever_its_date() throws Exception {
+        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
+        Path launcher = fakeCheckout();
+        Path source =
+                Files.createDirectories(launcher.resolveSibling("cli/src/main")).resolve("Main.java");
+        FileTime future = FileTime.from(Instant.parse("2100-01-01T00:00:00Z"));
+        Files.setLastModifiedTime(Files.writeString(source, "first"), future);
+        assertThat(run(environment, launcher, "status").err()).startsWith("building Ibid,");
+        assertThat(run(environment, launcher, "status").err()).isEmpty();
+        Files.setLastModifiedTime(Files.writeString(source, "other"), future);
+        assertThat(run(environment, launcher, "status").err()).startsWith("building Ibid again");
+    }
+
+    /** Copies the launcher's files into a folder without sources, and returns the launcher. */
+    private Path fakeCheckout() throws IOException {
+        Path root = folder.resolve("a checkout");
+        for (String file : List.of("ibid", "distribution/src/archive/libexec/java.sh")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(launcher().resolveSibling(file), root.resolve(file));
         }
-        // What a build leaves, so that none begins.
-        Path root = folder.toRealPath();
-        Path run = Files.createDirectories(root.resolve(".ibid/run/1"));
-        Files.writeString(root.resolve(".ibid/current"), root + "\n1\n");
-        Files.writeString(run.resolve("stamp"), "");
-        Files.writeString(run.resolve("classpath"), "\n");
-        Path launcher = Files.copy(launcher(), root.resolve("ibid"));
-        assertThat(run(Map.of("LC_ALL", "C", "JAVA_HOME", jdk.toString()), launcher, "status"))
-                .isEqualTo(new Ended(0, "C.UTF-8\n", ""));
+        return root.resolve("ibid");
+    }
+
+    /** A JDK whose programs print its version and their locale. */
+    private Path fakeJdk(int version) throws IOException {
+        Path jdk = folder.resolve("jdk " + version);
+        for (String program : List.of("java", "javac")) {
+            writeScript(jdk.resolve("bin").resolve(program), "echo \"Java " + version + " in $LC_ALL\"");
+        }
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + ".0.1\"\n");
+        return jdk;
+    }
+
+    /** An environment with this JDK first on the PATH, and with a Maven that builds empty jars. */
+    private Map<String, String> withFakeMaven(Path jdk, Map<String, String> overrides) throws IOException {
+        writeScript(jdk.resolve("bin/mvn"), """
+            echo "Apache Maven 3.9.0"
+            for target in cli/target/fast peer/target/fast; do
+              mkdir -p $target && touch $target/empty.jar $target/classpath
+            done""");
+        Map<String, String> environment = new HashMap<>();
+        environment.put("JAVA_HOME", "");
+        environment.put("PATH", jdk.resolve("bin") + ":" + System.getenv("PATH"));
+        environment.putAll(overrides);
+        return environment;
+    }
+
+    private static void writeScript(Path file, String commands) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 }

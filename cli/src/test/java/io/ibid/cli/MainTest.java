@@ -33,12 +33,15 @@ class MainTest {
                         "bench",
                         "check",
                         "classpath",
+                        "completion",
                         "demo",
                         "dql",
                         "example",
                         "export",
                         "import",
                         "install",
+                        "keygen",
+                        "package",
                         "peer",
                         "serve",
                         "shell",
@@ -68,7 +71,19 @@ class MainTest {
     @Test
     void an_unknown_command_is_wrong_usage() {
         assertThat(run("dance")).isEqualTo(2);
-        assertThat(err.toString()).startsWith("error: ").contains("dance");
+        assertThat(err.toString()).startsWith("error: unknown command 'dance'");
+    }
+
+    @Test
+    void a_misspelled_command_gets_a_suggestion_even_with_help() {
+        assertThat(run("exprt", "--help")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("error: unknown command 'exprt'; the most similar one is 'export'\n");
+    }
+
+    @Test
+    void a_surplus_argument_is_named() {
+        assertThat(run("demo", "now")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("error: unexpected argument 'now'");
     }
 
     @Test
@@ -92,7 +107,7 @@ class MainTest {
     @Test
     void the_version_is_told() {
         assertThat(run("--version")).isZero();
-        assertThat(out.toString()).startsWith("ibid ");
+        assertThat(out.toString()).matches("ibid \\d\\S+\ncommit ([0-9a-f]{40}|unknown)\nJava .+\n");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
+import io.ibid.cli.terminal.Installation;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -152,12 +153,13 @@ public final class Demo {
             out.printf("  %-8s %s%n", member.name(), member.url());
         }
         out.println("  API key  " + network.apiKey());
+        String program = "  " + Installation.CURRENT.program();
         out.println("Try (Ctrl-C ends the demo):");
-        out.println("  ./ibid dql --url " + ben.url() + access
+        out.println(program + " dql --url " + ben.url() + access
                 + " \"UPDATE features SET name = 'hello' WHERE _id = 'css.properties.gap'\"");
-        out.println("  ./ibid dql --url " + server.url() + access
+        out.println(program + " dql --url " + server.url() + access
                 + " \"SELECT _id, name FROM features WHERE _id = 'css.properties.gap'\"");
-        out.println("  ./ibid status --url " + server.url() + access);
+        out.println(program + " status --url " + server.url() + access);
         out.flush();
     }
 

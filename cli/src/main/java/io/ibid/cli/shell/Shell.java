@@ -32,12 +32,12 @@ public final class Shell {
         new Prompt(terminal, new Session(client, screen, format), screen, history).run();
     }
 
-    /** Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does it. */
+    /** Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does it, or JNI on Windows. */
     private static Terminal terminal() throws IOException {
         return TerminalBuilder.builder()
                 .name("ibid")
                 .system(true)
-                .providers("ffm,exec")
+                .providers("ffm,exec,jni")
                 .dumb(true)
                 .encoding(StandardCharsets.UTF_8)
                 .nativeSignals(true)

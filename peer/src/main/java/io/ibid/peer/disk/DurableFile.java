@@ -5,7 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 
 /** Small files that are there whole and durably, or not at all. */
 public final class DurableFile {
@@ -19,16 +24,52 @@ public final class DurableFile {
     public static void write(Path file, byte[] content, boolean secret) throws IOException {
         Path partial = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(partial);
-        if (secret && Files.getFileStore(file.toAbsolutePath().getParent()).supportsFileAttributeView("posix")) {
-            Files.createFile(
-                    partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        if (secret) {
+            createOwnerOnly(partial);
         }
+        writeAndSync(partial, content);
+        move(partial, file);
+    }
+
+    /**
+     * Creates a file that only its owner can read. A failure leaves no file behind.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the name is taken
+     */
+    public static void createSecret(Path file, byte[] content) throws IOException {
+        createOwnerOnly(file);
+        try {
+            writeAndSync(file, content);
+            DurableDirectory.syncName(file);
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw e;
+        }
+    }
+
+    private static void writeAndSync(Path file, byte[] content) throws IOException {
         // An interrupt of this thread would close a FileChannel.
-        try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             out.write(content);
             out.getFD().sync();
         }
-        move(partial, file);
+    }
+
+    /** Restricts the new file by permissions or, on Windows, by an access control list. FAT has neither. */
+    private static void createOwnerOnly(Path file) throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            return;
+        }
+        Files.createFile(file);
+        if (Files.getFileStore(file).supportsFileAttributeView(AclFileAttributeView.class)) {
+            AclFileAttributeView acl = Files.getFileAttributeView(file, AclFileAttributeView.class);
+            acl.setAcl(List.of(AclEntry.newBuilder()
+                    .setType(AclEntryType.ALLOW)
+                    .setPrincipal(acl.getOwner())
+                    .setPermissions(AclEntryPermission.values())
+                    .build()));
+        }
     }
 
     /** Makes a file that must not be there yet, and its name durable. */

@@ -1,6 +1,8 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,10 +61,24 @@ final class NativeLibrary {
         try {
             RocksDB.loadLibrary(List.of(unpack(cacheDirectory()).toString()));
         } catch (IOException | UnsupportedOperationException | InvalidPathException | UnsatisfiedLinkError cause) {
+            loadUncached();
             LOG.warn(
                     "RocksDB's native library is unpacked to a temporary file, because the cached one cannot be used: {}",
                     cause.toString());
+        }
+    }
+
+    private static void loadUncached() {
+        try {
             RocksDB.loadLibrary();
+        } catch (RuntimeException | UnsatisfiedLinkError cause) {
+            throw new IbidException(
+                    ErrorCode.SDK_UNSUPPORTED,
+                    "cannot load RocksDB's native library for " + System.getProperty("os.name") + " on "
+                            + System.getProperty("os.arch") + ": " + cause.getMessage()
+                            + "; check that the application has rocksdbjni, or ibid-rocksdb with the classifier of this platform,"
+                            + " and that -Dibid.cache=DIR names a folder that allows executable files",
+                    cause);
         }
     }
 

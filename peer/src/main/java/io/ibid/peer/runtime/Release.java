@@ -15,7 +15,7 @@ public final class Release {
     private Release() {}
 
     /** The commit that it was built from, as 40 hexadecimal digits; {@code unknown} when that was no checkout of its repository. */
-    static String commit() {
+    public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
             if (in == null) {
                 return UNKNOWN;

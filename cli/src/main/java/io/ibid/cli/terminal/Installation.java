@@ -1,0 +1,30 @@
+package io.ibid.cli.terminal;
+
+/** How the command line is installed. */
+public enum Installation {
+    /** A checkout of the sources, with benchmarks, the simulator and the build. */
+    CHECKOUT("./ibid"),
+
+    /** An unpacked archive of {@code ./ibid package}. */
+    ARCHIVE("ibid");
+
+    /** The installation of this process. Only a checkout has the benchmarks on its class path. */
+    public static final Installation CURRENT =
+            Installation.class.getResource("/io/ibid/bench/Bench.class") == null ? ARCHIVE : CHECKOUT;
+
+    private final String program;
+
+    Installation(String program) {
+        this.program = program;
+    }
+
+    /** What the user types to run a command. */
+    public String program() {
+        return program;
+    }
+
+    /** Adapts a text that names the program as {@code ./ibid}. */
+    public String adapt(String text) {
+        return text.replace(CHECKOUT.program + " ", program + " ");
+    }
+}

@@ -1,0 +1,59 @@
+# Finds Java and chooses its options. POSIX shell, sourced by bin/ibid of the archive and by ./ibid of a checkout.
+# shellcheck shell=sh
+
+fail() { printf 'error: %s\n' "$1" >&2; exit "${2:-1}"; }
+
+# Selects the installation $1 if it has the program $java_tool and is newer than the selected one. Starts no process.
+select_java() {
+  [ -n "$1" ] && [ -x "$1/bin/$java_tool" ] && [ -f "$1/release" ] || return 1
+  major=
+  while IFS='=' read -r key value; do
+    [ "$key" = JAVA_VERSION ] || continue
+    major=${value#\"}
+    major=${major%%[!0-9]*}
+  done <"$1/release"
+  [ "${major:-0}" -gt "$java_major" ] || return 1
+  java_home=$1 java_major=$major
+}
+
+# Sets java_home and java_major to Java 21 or newer with the program $1 (java or javac): JAVA_HOME, or else the one on the PATH, or else
+# the newest one in the usual places. Returns 1 if there is none.
+find_java() {
+  java_tool=$1 java_home='' java_major=20
+  select_java "${JAVA_HOME:-}" && return
+  on_path=$(command -v "$java_tool") && on_path=$(readlink -f "$on_path" 2>/dev/null) && select_java "${on_path%/bin/*}" && return
+  for candidate in /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* \
+    "${HOME:-}"/.asdf/installs/java/* "${HOME:-}"/.local/share/mise/installs/java/* \
+    /Library/Java/JavaVirtualMachines/*/Contents/Home "${HOME:-}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
+    select_java "$candidate"
+  done
+  # Version managers put a wrapper script on the PATH. Only the JVM behind it knows where it is installed.
+  [ -n "$java_home" ] || select_java "$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')"
+}
+
+# Java decodes arguments and file names by the locale, which cron, containers and services seldom set.
+use_utf8_locale() {
+  [ "$(locale charmap 2>/dev/null)" = UTF-8 ] || export LC_ALL=C.UTF-8
+}
+
+# Sets java_options for the command $1. The options are separated by blanks and contain none.
+choose_java_options() {
+  # The large stack is for deeply nested statements.
+  java_options="-Xss4m -Xlog:disable -Xlog:all=error:stderr -Xlog:cds=off:stderr --enable-native-access=ALL-UNNAMED"
+  [ "$java_major" -lt 23 ] || java_options="$java_options --sun-misc-unsafe-memory-access=allow"
+  [ "$java_major" -lt 25 ] || java_options="$java_options -XX:+UseCompactObjectHeaders"
+  case $1 in
+    serve | peer | import | export | simulate) ;;
+    # Each round of a benchmark starts with a garbage collection. If that shrank the heap, the next round would pay for growing it.
+    bench) java_options="$java_options -Xms1g" ;;
+    # Short commands end before the C2 compiler pays off.
+    *) java_options="$java_options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC" ;;
+  esac
+  # A JVM cannot tell cheaply which of its streams are terminals.
+  if [ -t 1 ] && size=$(stty size 2>/dev/null </dev/tty) && [ "${size#* }" -gt 0 ]; then
+    java_options="$java_options -Dibid.columns=${size#* }"
+  fi
+  if [ -t 2 ]; then java_options="$java_options -Dibid.progress=true"; fi
+  if [ -t 0 ] && [ -t 1 ]; then java_options="$java_options -Dibid.interactive=true"; fi
+}

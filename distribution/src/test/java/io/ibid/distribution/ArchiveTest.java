@@ -1,0 +1,204 @@
+package io.ibid.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archives that this build has made, on a runtime without a compiler. */
+@Tag("slow")
+class ArchiveTest {
+    private static final Path ARCHIVES = Path.of(Objects.requireNonNull(System.getProperty("ibid.archives")));
+
+    private static Archive archive;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void unpack(@TempDir Path shared) throws Exception {
+        archive = Archive.unpack(ARCHIVES, shared, Project.linkRuntime(shared));
+    }
+
+    @Test
+    void a_server_and_three_peers_agree_in_the_demo() throws Exception {
+        archive.assertDemoAgrees(folder);
+    }
+
+    @Test
+    void a_server_answers_the_shell() throws Exception {
+        archive.assertServerAnswersShell(folder);
+    }
+
+    @Test
+    void the_launcher_works_through_relative_links_whatever_cdpath_says() throws Exception {
+        Files.createSymbolicLink(folder.resolve("current"), archive.home());
+        Path bin = Files.createDirectories(folder.resolve("bin"));
+        Files.createSymbolicLink(bin.resolve("first"), Path.of("../current/bin/ibid"));
+        Files.createSymbolicLink(bin.resolve("ibid"), Path.of("first"));
+        assertThat(new Command(folder, "sh", "bin/ibid", "--version")
+                        .with("CDPATH", folder)
+                        .output())
+                .matches("ibid " + Project.VERSION + "\ncommit ([0-9a-f]{40}|unknown)\nJava .*\n");
+    }
+
+    @Test
+    void a_copy_of_the_launcher_says_that_it_needs_its_archive() throws Exception {
+        Path copy = Files.copy(archive.home().resolve("bin/ibid"), folder.resolve("ibid"));
+        Command.Result result = new Command(folder, "sh", copy).run();
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.output()).contains("link to bin/ibid instead of copying it");
+    }
+
+    @Test
+    void benchmarks_and_test_tools_are_left_out() throws Exception {
+        assertThat(archive.jars())
+                .noneMatch(jar -> name(jar).matches(".*(bench|simulation|sqlite|junit|assertj|buddy).*"));
+        assertThat(archive.ibid(folder, "--help").output())
+                .startsWith("Usage: ibid ")
+                .doesNotContain("./ibid", "bench", "simulate");
+        assertThat(archive.ibid(folder, "bench", "store").run())
+                .extracting(Command.Result::output)
+                .asString()
+                .startsWith("error: the command 'bench' needs a checkout");
+    }
+
+    @Test
+    void every_library_is_listed_with_a_licence_whose_text_is_there() throws IOException {
+        Path licenses = archive.home().resolve("licenses");
+        String list = Files.readString(licenses.resolve("README.md"));
+        List<String> prefixes = Pattern.compile("`([\\w-]+)\\*`")
+                .matcher(list)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        assertThat(archive.jars())
+                .as("each jar has a row in distribution/src/archive/licenses/README.md")
+                .allMatch(jar -> prefixes.stream().anyMatch(name(jar)::startsWith));
+        assertThat(list.lines().filter(line -> line.startsWith("| ") && !line.contains("| Licence |")))
+                .allSatisfy(row -> assertThat(licenses.resolve(row.split("\\|")[3].strip() + ".txt"))
+                        .isNotEmptyFile());
+    }
+
+    @Test
+    void the_zip_file_has_the_same_files() throws IOException {
+        try (ZipFile zip = new ZipFile(ARCHIVES.resolve(Archive.NAME + ".zip").toFile());
+                Stream<Path> unpacked = Files.walk(archive.home())) {
+            assertThat(zip.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName))
+                    .containsExactlyInAnyOrderElementsOf(unpacked.filter(Files::isRegularFile)
+                            .map(file -> Archive.NAME + "/" + archive.home().relativize(file))
+                            .toList());
+        }
+        assertThat(archive.home().resolve("bin/ibid.bat")).content().startsWith("@echo off\r\n");
+    }
+
+    @Test
+    void bash_completes_commands_and_options() throws Exception {
+        String script = """
+            source "$1"
+            compopt() { :; } # the builtin works only at a prompt
+            complete_words() { COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)) COMP_LINE="$*"; _complete_ibid; echo "${COMPREPLY[@]}"; }
+            complete_words ibid ke
+            complete_words ibid serve --sh
+            """;
+        assertThat(new Command(
+                                folder,
+                                "bash",
+                                "-c",
+                                script,
+                                "bash",
+                                archive.home().resolve("completion/ibid.bash"))
+                        .output())
+                .isEqualTo("keygen\n--shared-key\n");
+    }
+
+    @Test
+    void the_modules_export_only_the_api() throws IOException {
+        ModuleFinder modules = ModuleFinder.of(libraries().toArray(Path[]::new));
+        List<ModuleDescriptor> ours = Stream.of("ibid.core", "ibid.peer", "ibid.server")
+                .map(name -> modules.find(name).orElseThrow().descriptor())
+                .toList();
+        assertThat(ours).noneMatch(ModuleDescriptor::isAutomatic);
+        assertThat(ours.stream()
+                        .flatMap(module -> module.exports().stream())
+                        .filter(export -> !export.isQualified())
+                        .map(ModuleDescriptor.Exports::source))
+                .containsExactlyInAnyOrderElementsOf(ours.get(1).packages().stream()
+                        .filter(name -> !name.startsWith("io.ibid.peer"))
+                        .toList());
+    }
+
+    @Test
+    void the_readmes_program_runs_on_the_module_path() throws Exception {
+        String modulePath = compile(Project.writeReadmeProgram(folder.resolve("sources")));
+        Project.assertReadmeProgramRuns(
+                folder,
+                archive.runtime(),
+                "--enable-native-access=rocksdbjni",
+                "-p",
+                modulePath,
+                "-m",
+                "app/app.TwoPeers");
+    }
+
+    /** Each library is loaded only by the feature that needs it, so a missing {@code requires} shows only when that feature runs. */
+    @Test
+    void every_library_works_on_the_module_path() throws Exception {
+        Path sources = Path.of("src/test/resources/every-library");
+        String modulePath =
+                compile(List.of(sources.resolve("module-info.java"), sources.resolve("app/EveryLibrary.java")));
+        archive.ibid(folder, "keygen", "key.pem").output();
+        Command program = new Command(
+                folder,
+                archive.runtime().resolve("bin/java"),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=rocksdbjni",
+                "-p",
+                modulePath,
+                "-m",
+                "app/app.EveryLibrary",
+                Project.freePort(),
+                Project.freePort());
+        assertThat(program.output()).contains("synced c1 with 40000 characters", "health 200");
+    }
+
+    /** Compiles a module, and returns the module path that runs it. */
+    private String compile(List<Path> sources) throws IOException {
+        String libraries = libraries().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        String classes = folder.resolve("classes").toString();
+        List<String> arguments = new ArrayList<>(List.of("-p", libraries, "-d", classes));
+        sources.forEach(source -> arguments.add(source.toString()));
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertThat(javac.run(System.out, System.err, arguments.toArray(String[]::new)))
+                .isZero();
+        return libraries + File.pathSeparator + classes;
+    }
+
+    /** The jars that an application gets with ibid-server. */
+    private static List<Path> libraries() throws IOException {
+        return archive.jars().stream()
+                .filter(jar -> !name(jar).matches("(ibid-cli|fastcsv|jline|logback|picocli|slf4j-jdk)-.*"))
+                .toList();
+    }
+
+    private static String name(Path file) {
+        return file.getFileName().toString();
+    }
+}

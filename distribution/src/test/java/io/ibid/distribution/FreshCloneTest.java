@@ -1,0 +1,161 @@
+package io.ibid.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A user clones the last commit, runs {@code ./ibid package} and {@code ./ibid install}, and deletes the clone. */
+@Tag("long")
+class FreshCloneTest {
+    private static String commit;
+    private static Path archives;
+    private static Path repository;
+    private static String printedDependency;
+    private static Path runtime;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void buildInAClone(@TempDir Path shared) throws Exception {
+        assumeTrue(Files.exists(Project.ROOT.resolve(".git")), "the sources are not in a Git repository");
+        Path clone = shared.resolve("the clone");
+        new Command(shared, "git", "clone", "--depth=1", Project.ROOT.toUri(), clone).output();
+        commit = new Command(shared, "git", "-C", clone, "rev-parse", "HEAD")
+                .output()
+                .strip();
+        archives = shared.resolve("the archives");
+        new Command(shared, clone.resolve("ibid"), "package", "--out", "the archives").output();
+        repository = shared.resolve("the repository");
+        linkCachedLibraries(repository);
+        String printed = new Command(shared, clone.resolve("ibid"), "install", "--repository", repository).output();
+        printedDependency = printed.replaceFirst("(?s).*(<dependency>.*</dependency>).*", "$1");
+        new Command(shared, "rm", "-rf", clone).output();
+        runtime = Project.linkRuntime(shared);
+    }
+
+    /** Links everything but Ibid from Maven's default repository. The projects below then neither download much nor cache Ibid. */
+    private static void linkCachedLibraries(Path repository) throws IOException {
+        Path cached = Files.createDirectories(Path.of(System.getProperty("user.home"), ".m2/repository/io"));
+        link(cached.getParent(), repository, "io");
+        link(cached, repository.resolve("io"), "ibid");
+    }
+
+    private static void link(Path from, Path to, String except) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> entries = Files.list(from)) {
+            for (Path entry : entries.filter(entry -> !entry.endsWith(except)).toList()) {
+                Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
+            }
+        }
+    }
+
+    @Test
+    void the_archive_runs_without_the_clone() throws Exception {
+        Archive archive = Archive.unpack(archives, folder, runtime);
+        assertThat(archive.ibid(folder, "--version").output()).contains("commit " + commit);
+        archive.assertDemoAgrees(folder);
+        archive.assertServerAnswersShell(folder);
+    }
+
+    @Test
+    void the_libraries_have_sources_and_javadoc() throws IOException {
+        for (String artifact : List.of("ibid-core", "ibid-peer", "ibid-server")) {
+            assertThat(entries(artifact, "sources")).anyMatch(name -> name.endsWith(".java"));
+            assertThat(entries(artifact, "javadoc")).contains("index.html");
+        }
+        assertThat(entries("ibid-peer", "javadoc"))
+                .contains("io/ibid/Ditto.html")
+                .noneMatch(name -> name.startsWith("io/ibid/peer/"));
+    }
+
+    @Test
+    void each_platform_has_a_jar_with_one_native_library() throws IOException {
+        for (String platform : List.of(
+                "linux-x64",
+                "linux-arm64",
+                "linux-x64-musl",
+                "linux-arm64-musl",
+                "macos-x64",
+                "macos-arm64",
+                "windows-x64")) {
+            assertThat(entries("ibid-rocksdb", platform))
+                    .contains("org/rocksdb/RocksDB.class", "META-INF/licenses/LICENSE")
+                    .filteredOn(name -> name.startsWith("librocksdbjni"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void a_new_project_runs_the_readmes_program() throws Exception {
+        assertProjectRuns(printedDependency);
+    }
+
+    @Test
+    void a_project_with_the_native_library_of_one_platform_adds_at_most_30_mb() throws Exception {
+        String system = System.getProperty("os.name").startsWith("Mac") ? "macos" : "linux";
+        String processor = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "x64";
+        List<File> jars =
+                assertProjectRuns(Project.documented("<classifier>").replace("linux-x64", system + "-" + processor));
+        assertThat(jars.stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(30_000_000);
+    }
+
+    /** Builds the README's program, runs it on the class path, on the module path and in a Spring Boot jar, and returns its libraries. */
+    private List<File> assertProjectRuns(String dependencies) throws Exception {
+        Project.writeReadmeProgram(folder.resolve("src/main/java"));
+        Files.writeString(folder.resolve("pom.xml"), """
+            <project xmlns="http://maven.apache.org/POM/4.0.0">
+              <modelVersion>4.0.0</modelVersion>
+              <groupId>example</groupId><artifactId>app</artifactId><version>1</version>
+              <properties><maven.compiler.release>21</maven.compiler.release></properties>
+              <dependencies>%s</dependencies>
+              <build><plugins>
+                <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+                <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+                <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+                <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+                <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+                <plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId><version>4.2.0</version></plugin>
+              </plugins></build>
+            </project>
+            """.formatted(dependencies));
+        new Command(
+                        folder,
+                        "mvn",
+                        "-B",
+                        "-Dmaven.repo.local=" + repository,
+                        "-Dmdep.outputFile=libraries.txt",
+                        "package",
+                        "spring-boot:repackage",
+                        "dependency:build-classpath")
+                .with("MAVEN_OPTS", "-XX:TieredStopAtLevel=1")
+                .output();
+        String libraries = Files.readString(folder.resolve("libraries.txt")).strip();
+        String path = libraries + File.pathSeparator + folder.resolve("target/classes");
+        String unnamed = "--enable-native-access=ALL-UNNAMED";
+        Project.assertReadmeProgramRuns(folder, Command.JDK, unnamed, "-cp", path, "app.TwoPeers");
+        Project.assertReadmeProgramRuns(folder, Command.JDK, unnamed, "-jar", folder.resolve("target/app-1.jar"));
+        Project.assertReadmeProgramRuns(
+                folder, runtime, "--enable-native-access=rocksdbjni", "-p", path, "-m", "app/app.TwoPeers");
+        return Stream.of(libraries.split(File.pathSeparator)).map(File::new).toList();
+    }
+
+    private static List<String> entries(String artifact, String classifier) throws IOException {
+        String jar = "io/ibid/%1$s/%2$s/%1$s-%2$s-%3$s.jar".formatted(artifact, Project.VERSION, classifier);
+        try (ZipFile zip = new ZipFile(repository.resolve(jar).toFile())) {
+            return zip.stream().map(ZipEntry::getName).toList();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.ibid.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The checkout that is tested. The tests take programs and settings from its documentation, so that they test what users copy. */
+final class Project {
+    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    static final String VERSION = Objects.requireNonNull(System.getProperty("ibid.version"), "set by pom.xml");
+
+    private Project() {}
+
+    /** The first code block of docs/install.md that contains the text. */
+    static String documented(String text) throws IOException {
+        return codeBlock(ROOT.resolve("docs/install.md"), text);
+    }
+
+    private static String codeBlock(Path page, String text) throws IOException {
+        return Pattern.compile("```\\w*\\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(page))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(page + " has no code block with " + text));
+    }
+
+    /** Makes a Java runtime without a compiler from the JDK modules that the documentation lists. */
+    static Path linkRuntime(Path folder) throws IOException, InterruptedException {
+        Matcher modules = Pattern.compile("--add-modules (\\S+)").matcher(documented("jlink"));
+        assertThat(modules.find()).isTrue();
+        Path runtime = folder.resolve("java runtime");
+        Path jlink = Command.JDK.resolve("bin/jlink");
+        new Command(folder, jlink, "-J-XX:TieredStopAtLevel=1", "--add-modules", modules.group(1), "--output", runtime)
+                .output();
+        return runtime;
+    }
+
+    /** Writes the README's program as the class {@code app.TwoPeers}, and the documented descriptor of the module {@code app}. */
+    static List<Path> writeReadmeProgram(Path sources) throws IOException {
+        Files.createDirectories(sources.resolve("app"));
+        String program = "package app;\n" + codeBlock(ROOT.resolve("README.md"), "class TwoPeers");
+        return List.of(
+                Files.writeString(sources.resolve("app/TwoPeers.java"), program),
+                Files.writeString(sources.resolve("module-info.java"), documented("module app")));
+    }
+
+    /** Runs the README's program with these arguments for {@code java}. It must print its document, and no warning about native code. */
+    static void assertReadmeProgramRuns(Path folder, Path runtime, Object... arguments)
+            throws IOException, InterruptedException {
+        Stream<Object> java = Stream.of(runtime.resolve("bin/java"), "-XX:TieredStopAtLevel=1", "-Dport=" + freePort());
+        Object[] words = Stream.concat(java, Stream.of(arguments)).toArray();
+        assertThat(new Command(Files.createTempDirectory(folder, "run"), words).output())
+                .contains("The phone has {\"_id\":\"c1\"")
+                .doesNotContain("WARNING: ", "native library");
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Tests of what users install: the archives of {@code ./ibid package}, and the libraries of {@code ./ibid install}. */
+@NullMarked
+package io.ibid.distribution;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,13 @@
+/** Gives the SDK its HTTP listener. It has no API of its own. */
+module ibid.server {
+    requires transitive ibid.peer;
+    requires com.nimbusds.jose.jwt;
+    requires ibid.core;
+    requires io.helidon.webserver;
+    requires io.helidon.webserver.websocket;
+    requires io.helidon.websocket;
+    requires org.slf4j;
+
+    provides io.ibid.peer.runtime.HttpListener with
+            io.ibid.server.HelidonHttpListener;
+}
