@@ -120,8 +120,8 @@ class RefusalTest extends SessionScene {
     @Test
     void partners_whose_clocks_are_more_than_five_minutes_apart_are_told_at_the_greeting() {
         meetWithClockAhead(2 * HOUR_MS);
-        assertThat(lastError(server, device)).contains("its clock is 120 minutes ahead of the one here");
-        assertThat(lastError(device, server)).contains("its clock is 120 minutes behind the one here");
+        assertThat(lastError(server, device)).contains("clock is 120 minutes ahead of the local clock");
+        assertThat(lastError(device, server)).contains("clock is 120 minutes behind the local clock");
     }
 
     @Test

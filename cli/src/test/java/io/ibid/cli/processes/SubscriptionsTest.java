@@ -108,8 +108,8 @@ class SubscriptionsTest {
             assertThat(refusal(peer, "{'query': 'SELECT a FROM orders'}")).contains("projection");
             assertThat(refusal(peer, "{'query': 'SELECT * FROM system:indexes'}"))
                     .contains("not synced");
-            assertThat(refusal(peer, "{'text': 'SELECT * FROM orders'}")).contains("no text");
-            assertThat(refusal(peer, "{'args': {}}")).contains("needs its query");
+            assertThat(refusal(peer, "{'text': 'SELECT * FROM orders'}")).contains("unknown field text");
+            assertThat(refusal(peer, "{'args': {}}")).contains("query must be a string");
             assertThat(peer.http()
                             .execute("UPDATE system:sync_subscriptions SET query = 'x'", Value.Struct.EMPTY)
                             .error())

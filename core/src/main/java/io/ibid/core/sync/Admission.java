@@ -3,87 +3,82 @@ package io.ibid.core.sync;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** Whether a session goes on once its partner is known: not with ourselves, not with a troublemaker, not twice. Loop only. */
+/**
+ * Decides after the remote peer's HELLO whether a session may continue. It rejects connections to this peer itself, peers that recently
+ * broke the protocol, and duplicate connections. Loop only.
+ */
 final class Admission {
     private static final Logger log = Logs.of(Admission.class);
 
     private static final String DUPLICATE = "there is another link between the two peers";
 
-    private final PeerKey own;
-    private final ViolationBackoff penalties;
-    private final List<Session> sessions;
+    private final PeerKey self;
     private final Clock clock;
-    private final Runnable copied;
+    private final StoreIdRenewal storeIdRenewal;
+    private final ViolationBackoff violations = new ViolationBackoff();
 
-    /**
-     * @param sessions all there are now; not copied
-     * @param copied told when another process runs under our key
-     */
-    Admission(PeerKey own, ViolationBackoff penalties, List<Session> sessions, Clock clock, Runnable copied) {
-        this.own = own;
-        this.penalties = penalties;
-        this.sessions = sessions;
+    Admission(PeerKey self, Clock clock, StoreIdRenewal storeIdRenewal) {
+        this.self = self;
         this.clock = clock;
-        this.copied = copied;
+        this.storeIdRenewal = storeIdRenewal;
     }
 
-    /** Fails the session, or another one with the same partner, when they shall not go on. */
-    void check(Session session, PeerKey peer, byte[] nonce) {
-        if (peer.equals(own)) {
-            refuseOurselves(session, nonce);
+    /** Rejects the peer's sessions for a while, because it broke the protocol. */
+    void penalize(PeerKey peer, String cause) {
+        violations.add(peer, cause, clock.monotonicMs());
+    }
+
+    /** Fails the new session, or an older one with the same peer, if it must not continue. */
+    void check(Session session, PeerKey peer, byte[] remoteNonce, List<Session> all) {
+        if (peer.equals(self)) {
+            rejectOwnKey(session, remoteNonce, all);
             return;
         }
-        long penaltyMs = penalties.leftMs(peer, clock.monotonicMs());
+        long penaltyMs = violations.remainingMs(peer, clock.monotonicMs());
         if (penaltyMs > 0) {
-            session.fail(FaultCode.BUSY, "kept away for a while: " + penalties.reason(peer), penaltyMs);
+            session.fail(FaultCode.BUSY, "kept away for a while: " + violations.cause(peer), penaltyMs);
             return;
         }
-        for (Session other : List.copyOf(sessions)) {
-            if (other != session && !other.isEnded() && isWith(other, peer)) {
-                settleDuplicate(session, other, peer);
+        for (Session other : all) {
+            if (other != session && !other.isEnded() && other.isWith(peer)) {
+                resolveDuplicate(session, other, peer);
             }
         }
     }
 
-    private void refuseOurselves(Session session, byte[] nonce) {
-        for (Session other : sessions) {
-            if (Arrays.equals(other.nonce(), nonce)) {
-                session.fail(FaultCode.SELF, "this peer has dialled itself");
-                return;
-            }
+    /** If one of our own sessions sent the nonce, this peer has dialed itself. Otherwise a copy of its folder is running. */
+    private void rejectOwnKey(Session session, byte[] remoteNonce, List<Session> all) {
+        if (all.stream().anyMatch(other -> Arrays.equals(other.nonce(), remoteNonce))) {
+            session.fail(FaultCode.SELF, "this peer has dialled itself");
+            return;
         }
         log.error(
-                "a peer with this device's own key {} runs elsewhere: one of the two folders is a copy of the other and must"
-                        + " get a key of its own",
-                own);
-        session.fail(FaultCode.COPY, "two peers run with the same device key " + own);
-        copied.run();
+                "Rejected a remote peer that has this device's key {}: one of the two database folders is a copy of the other."
+                        + " Delete ditto_auth in the copy, so that it gets a key of its own",
+                self);
+        session.fail(FaultCode.COPY, "two peers run with the same device key " + self);
+        storeIdRenewal.request("another process runs with its device key");
     }
 
     /**
-     * Of two links the one stays that the smaller key has dialled. Of two that the same side has dialled, that side decides, since it
-     * alone knows which of them is alive: it keeps the older one. Until it has, the other side serves both.
+     * Keeps the connection that the peer with the smaller key dialed. If one peer dialed both, only that peer knows which is alive: it
+     * keeps the older one, and the other peer serves both until then.
      */
-    private void settleDuplicate(Session session, Session other, PeerKey peer) {
-        boolean isSmaller = own.compareTo(peer) < 0;
-        boolean dialledNew = session.link().isDialler();
-        boolean dialledOld = other.link().isDialler();
-        if (dialledNew != dialledOld && dialledNew == isSmaller) {
-            other.fail(FaultCode.DUPLICATE, DUPLICATE);
-        } else if (dialledNew != dialledOld || dialledNew) {
-            session.fail(FaultCode.DUPLICATE, DUPLICATE);
+    private void resolveDuplicate(Session newer, Session older, PeerKey peer) {
+        boolean hasSmallerKey = self.compareTo(peer) < 0;
+        boolean dialedNewer = newer.link().isDialler();
+        boolean dialedOlder = older.link().isDialler();
+        if (dialedNewer != dialedOlder) {
+            (dialedNewer == hasSmallerKey ? older : newer).fail(FaultCode.DUPLICATE, DUPLICATE);
+        } else if (dialedNewer) {
+            newer.fail(FaultCode.DUPLICATE, DUPLICATE);
         }
-    }
-
-    static boolean isWith(Session session, PeerKey peer) {
-        RemotePeer partner = session.partner();
-        return partner != null && partner.peerKey().equals(peer);
     }
 }

@@ -6,51 +6,104 @@ import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.status.AddressStatus;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.function.BiFunction;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One configured address: dials it, and dials again when the connection failed or ended, after a wait that doubles and varies a little, so
- * that many devices do not come back at the same moment. Most interruptions are short, so the wait stays short for a while.
- * A failure is logged as a warning once, and again only when its cause changes or after a success. Loop only.
+ * Keeps a connection to one configured address: dials it, and reconnects after a {@link ReconnectBackoff} when the dial fails or the
+ * session ends. A failure is logged as a warning once, and again only when its cause changes or after a success. Loop only.
+ *
+ * <pre>
+ * Idle --> Dialing --> Connected --> Standby
+ *           ^   |          |            |
+ *           |   v          v            |
+ *           +-- BackingOff &lt;------------+        any phase --> Stopped
+ * </pre>
  */
-final class Dialer {
+final class Dialer implements Links.Dialler {
     private static final Logger log = Logs.of(Dialer.class);
 
-    private static final long WAIT_MS_MIN = 100;
+    /**
+     * The delay after the remote peer has rejected us as a duplicate of a connection that is dead on our side. The remote peer will notice
+     * that, but may be unable to dial us.
+     */
+    private static final long HALF_OPEN_RETRY_MS = 1_000;
 
-    private static final int JITTER_PERCENT = 20;
+    private sealed interface Phase {}
+
+    /** Sync has not started. */
+    private record Idle() implements Phase {}
+
+    private record Dialing() implements Phase {}
+
+    private record Connected(Session session) implements Phase {}
+
+    /** The timer dials again. */
+    private record BackingOff(Timers.Timer timer) implements Phase {}
+
+    /** Another connection leads to the peer at this address. Dialing resumes when a session with that peer closes. */
+    private record Standby(PeerKey peer) implements Phase {}
+
+    private record Stopped() implements Phase {}
 
     private final Env env;
     private final String address;
-    private final BiFunction<Link, Dialer, Session> connected;
-    private final Runnable statusChanged;
-    private long waitMs = WAIT_MS_MIN;
-    private long unreachableSinceMs;
-    private boolean stopped;
-    private Timers.@Nullable Timer timer;
-    private @Nullable Session session;
-    private @Nullable PeerKey waitingFor;
+    private final ReconnectBackoff backoff;
+    private final Function<Link, Session> newSession;
+    private final Runnable onStatusChanged;
+    private Phase phase = new Idle();
+
     /** The remote peer that last answered at this address. */
-    private @Nullable PeerKey peer;
+    private @Nullable PeerKey lastPeer;
+
     /** Why the last attempt failed; empty after a success. */
     private String lastError = "";
-    /** The cause that was last logged as a warning; empty after a success. */
-    private String warnedOf = "";
-    /** Consecutive connections that ended during the handshake without an ERROR. */
-    private int silentEnds;
 
-    /**
-     * @param connected makes the session of a link
-     */
-    Dialer(Env env, String address, BiFunction<Link, Dialer, Session> connected, Runnable statusChanged) {
+    /** The cause that was last logged as a warning; empty after a success. */
+    private String lastWarning = "";
+
+    /** Consecutive connections that closed during the handshake without an ERROR. */
+    private int silentCloses;
+
+    Dialer(
+            Env env,
+            String address,
+            ReconnectBackoff backoff,
+            Function<Link, Session> newSession,
+            Runnable onStatusChanged) {
         this.env = env;
         this.address = address;
-        this.connected = connected;
-        this.statusChanged = statusChanged;
+        this.backoff = backoff;
+        this.newSession = newSession;
+        this.onStatusChanged = onStatusChanged;
+    }
+
+    private void transitionTo(Phase next) {
+        boolean isLegal = switch (next) {
+            case Idle idle -> false;
+            case Dialing dialing -> phase instanceof Idle || phase instanceof BackingOff;
+            case Connected connected -> phase instanceof Dialing;
+            case BackingOff backingOff ->
+                phase instanceof Dialing || phase instanceof Connected || phase instanceof Standby;
+            case Standby standby -> phase instanceof Connected;
+            case Stopped stopped -> !(phase instanceof Stopped);
+        };
+        if (!isLegal) {
+            throw new AssertionError("the dialer of " + address + " cannot go from " + phase + " to " + next);
+        }
+        log.debug(
+                "Dialer of {}: {} -> {}",
+                address,
+                phase.getClass().getSimpleName(),
+                next.getClass().getSimpleName());
+        phase = next;
     }
 
     String address() {
@@ -58,122 +111,108 @@ final class Dialer {
     }
 
     AddressStatus status() {
-        boolean isConnected = session != null && session.isConnected();
-        return new AddressStatus(address, peer, isConnected, isConnected ? "" : lastError);
+        boolean isConnected = phase instanceof Connected(Session session) && session.isOpen();
+        return new AddressStatus(address, lastPeer, isConnected, isConnected ? "" : lastError);
+    }
+
+    boolean owns(Session session) {
+        return phase instanceof Connected connected && connected.session() == session;
     }
 
     void dial() {
-        timer = null;
-        if (stopped) {
-            return;
-        }
-        env.links().dial(address, new Links.Dialler() {
-            @Override
-            public Link.Handler connected(Link link) {
-                Session made = connected.apply(link, Dialer.this);
-                session = made;
-                if (stopped) {
-                    made.end("not wanted any more");
-                }
-                return made;
-            }
-
-            @Override
-            public void failed(String reason) {
-                if (!stopped) {
-                    reportFailure(reason);
-                    again(0, false);
-                }
-            }
-        });
+        transitionTo(new Dialing());
+        env.links().dial(address, this);
     }
 
-    /** Whether the session came of this, and no newer one has. */
-    boolean has(Session some) {
-        return some == session;
+    @Override
+    public Link.Handler connected(Link link) {
+        Session session = newSession.apply(link);
+        if (phase instanceof Stopped) {
+            session.disconnect("not wanted any more");
+        } else {
+            transitionTo(new Connected(session));
+        }
+        return session;
+    }
+
+    @Override
+    public void failed(String reason) {
+        if (!(phase instanceof Stopped)) {
+            reportFailure(reason);
+            backOff(0, false);
+        }
     }
 
     /** The remote peer has sent its HELLO. It may still reject ours. */
-    void greeted(PeerKey remote) {
-        peer = remote;
-    }
-
-    /** The session that has just ended had reached the remote peer and was accepted: resets the backoff and the last error. */
-    void succeeded() {
-        waitMs = WAIT_MS_MIN;
-        lastError = "";
-        warnedOf = "";
-        silentEnds = 0;
+    void onHello(PeerKey peer) {
+        lastPeer = peer;
     }
 
     void reportFailure(String cause) {
         lastError = cause;
-        statusChanged.run();
-        if (!cause.equals(warnedOf)) {
-            warnedOf = cause;
+        onStatusChanged.run();
+        if (!cause.equals(lastWarning)) {
+            lastWarning = cause;
             log.warn("cannot connect to {}: {}; retrying", address, cause);
         }
     }
 
-    /** The connection ended during the handshake without an ERROR. A peer that is starting or stopping may do that a few times. */
-    void endedSilently(String reason) {
-        lastError = "the connection ended during the handshake: " + reason;
-        if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentEnds)) {
-            reportFailure(lastError);
-        }
-    }
-
     /**
-     * The session has ended: dials again after the backoff.
+     * This dialer's session has closed.
      *
-     * @param isLasting whether the next one will end like it until somebody changes a setting
+     * @param remaining the database's other sessions
      */
-    void ended(long retryAfterMs, boolean isLasting) {
-        session = null;
-        again(retryAfterMs, isLasting);
-    }
-
-    /** There is another link to this peer: nothing to do while it has one. */
-    void waitFor(PeerKey remote) {
-        session = null;
-        waitingFor = remote;
-    }
-
-    /** A session with this peer has ended. */
-    void gone(PeerKey remote) {
-        if (remote.equals(waitingFor)) {
-            waitingFor = null;
-            again(0, false);
-        }
-    }
-
-    private void again(long atLeastMs, boolean isLasting) {
-        if (stopped || timer != null) {
+    void onClosed(Session session, String reason, List<Session> remaining) {
+        RemotePeer remote = session.remote();
+        FaultCode error = session.error();
+        if (remote != null && error == FaultCode.DUPLICATE) {
+            resetAfterSuccess();
+            if (remaining.stream().anyMatch(other -> other.isWith(remote.peerKey()))) {
+                transitionTo(new Standby(remote.peerKey()));
+            } else {
+                backOff(HALF_OPEN_RETRY_MS, false);
+            }
             return;
         }
-        long nowMs = env.clock().monotonicMs();
-        if (waitMs == WAIT_MS_MIN) {
-            unreachableSinceMs = nowMs;
+        if (session.wasEstablished()) {
+            resetAfterSuccess();
+        } else if (error == null) {
+            lastError = "the connection ended during the handshake: " + reason;
+            // A peer that is starting or stopping may close a few connections like this.
+            if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentCloses)) {
+                reportFailure(lastError);
+            }
         }
-        boolean isLong = SyncThreshold.DIAL_SHORT_OUTAGE_MS.isReachedBy(nowMs - unreachableSinceMs);
-        SyncThreshold backoff = isLasting
-                ? SyncThreshold.DIAL_MISCONFIGURED_BACKOFF_MS
-                : isLong ? SyncThreshold.DIAL_LONG_BACKOFF_MS : SyncThreshold.DIAL_SHORT_BACKOFF_MS;
-        long base = Math.max(backoff.cap(waitMs), atLeastMs);
-        long jitter = base * JITTER_PERCENT / 100;
-        long delayMs = base - jitter + env.randomness().below(2 * jitter + 1);
-        waitMs = backoff.cap(2 * waitMs);
-        timer = env.timers().after(delayMs, this::dial);
+        backOff(session.retryAfterMs(), error != null && error.isMisconfiguration());
     }
 
-    /** Dials no more and ends the session. */
-    void stop(String reason) {
-        stopped = true;
-        if (timer != null) {
-            timer.cancel();
+    /** Any session with the peer has closed. */
+    void onPeerDisconnected(PeerKey peer) {
+        if (phase instanceof Standby standby && standby.peer().equals(peer)) {
+            backOff(0, false);
         }
-        if (session != null) {
-            session.end(reason);
+    }
+
+    private void resetAfterSuccess() {
+        backoff.reset();
+        lastError = "";
+        lastWarning = "";
+        silentCloses = 0;
+    }
+
+    private void backOff(long retryAfterMs, boolean isMisconfigured) {
+        long delayMs = backoff.nextDelayMs(retryAfterMs, isMisconfigured);
+        transitionTo(new BackingOff(env.timers().after(delayMs, this::dial)));
+    }
+
+    /** Stops dialing for good, and ends the session if there is one. */
+    void stop(String reason) {
+        Phase before = phase;
+        transitionTo(new Stopped());
+        if (before instanceof BackingOff(Timers.Timer timer)) {
+            timer.cancel();
+        } else if (before instanceof Connected(Session session)) {
+            session.disconnect(reason);
         }
     }
 }

@@ -11,39 +11,43 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 
 /**
- * Says in the log why sessions end. What comes again and again until somebody changes a setting, such as another database at an address, is a
- * warning once, until a session with that partner begins well or something else is wrong with it. Loop only.
+ * Logs the ERROR that ends a session. A cause that recurs until a setting is changed, such as a wrong database id, is a warning only once
+ * for each address, until a handshake from there succeeds. Loop only.
  */
 final class DisconnectLog {
     private static final Logger log = Logs.of(DisconnectLog.class);
 
-    private final SortedMap<String, SortedSet<String>> warnings = new TreeMap<>();
+    private final SortedMap<String, SortedSet<String>> warningsByAddress = new TreeMap<>();
 
-    /** @param what who ended it, and why */
-    void log(Session session, FaultCode code, String what) {
-        if (!code.needsSomebody()) {
-            log.info("{}: {}", session, what);
-        } else if (isNew(place(session), what)) {
-            log.warn("{}: {}; not said again while it stays so", session, what);
+    void log(Session session, FaultCode code, String text, boolean isFromRemote) {
+        String cause = (isFromRemote ? "was ended by the remote peer: " : "ended: ") + text;
+        if (!code.needsUserAction()) {
+            log.info("The session with {} {}", session.name(), cause);
+        } else if (addWarning(addressOf(session), cause)) {
+            log.warn("The session with {} {}; repetitions are not logged", session.name(), cause);
         } else {
-            log.debug("{}: {}", session, what);
+            log.debug("The session with {} {}", session.name(), cause);
         }
     }
 
-    private boolean isNew(String place, String what) {
-        if (SyncThreshold.WARNED_ADDRESSES.isReachedBy(warnings.size()) && !warnings.containsKey(place)) {
-            warnings.clear();
+    /** Returns whether the warning is new. */
+    private boolean addWarning(String address, String cause) {
+        if (SyncThreshold.WARNED_ADDRESSES.isReachedBy(warningsByAddress.size())
+                && !warningsByAddress.containsKey(address)) {
+            warningsByAddress.clear();
         }
-        return warnings.computeIfAbsent(place, none -> new TreeSet<>()).add(what);
+        return warningsByAddress
+                .computeIfAbsent(address, none -> new TreeSet<>())
+                .add(cause);
     }
 
-    /** The session begins well: whatever was wrong has changed. */
-    void greeted(Session session) {
-        warnings.remove(place(session));
+    /** The session was admitted, so the next failure at its address is worth a warning again. */
+    void reset(Session session) {
+        warningsByAddress.remove(addressOf(session));
     }
 
-    /** Where the partner is; who dials us has another port each time. */
-    private static String place(Session session) {
+    /** Leaves out the port of a peer that dials us, which differs each time. */
+    private static String addressOf(Session session) {
         String address = session.link().remoteAddress();
         int port = address.lastIndexOf(':');
         return session.link().isDialler() || port < 0 ? address : address.substring(0, port);

@@ -4,32 +4,35 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.TreeMap;
 
-/** How long peers that broke the protocol are kept away: longer each time, forgotten after an hour without. Loop only. */
+/**
+ * How long a peer that broke the protocol is rejected. The penalty doubles with each violation, and resets after {@link
+ * SyncThreshold#PENALTY_MEMORY_MS} without one. Loop only.
+ */
 final class ViolationBackoff {
-    private static final long FIRST_MS = 1_000;
+    private static final long FIRST_PENALTY_MS = 1_000;
 
     private final TreeMap<PeerKey, Penalty> byPeer = new TreeMap<>();
 
-    private record Penalty(long lengthMs, long untilMs, String reason) {}
+    private record Penalty(long lengthMs, long untilMs, String cause) {}
 
-    void add(PeerKey peer, String reason, long nowMs) {
+    void add(PeerKey peer, String cause, long nowMs) {
         byPeer.values().removeIf(penalty -> SyncThreshold.PENALTY_MEMORY_MS.isExceededBy(nowMs - penalty.untilMs()));
         Penalty last = byPeer.get(peer);
-        long lengthMs = last == null ? FIRST_MS : SyncThreshold.PENALTY_MS.cap(2 * last.lengthMs());
+        long lengthMs = last == null ? FIRST_PENALTY_MS : SyncThreshold.PENALTY_MS.cap(2 * last.lengthMs());
         if (last != null || !SyncThreshold.PENALIZED_PEERS.isReachedBy(byPeer.size())) {
-            byPeer.put(peer, new Penalty(lengthMs, nowMs + lengthMs, reason));
+            byPeer.put(peer, new Penalty(lengthMs, nowMs + lengthMs, cause));
         }
     }
 
-    /** Milliseconds that the peer has still to wait, 0 for none. */
-    long leftMs(PeerKey peer, long nowMs) {
+    /** Returns 0 if the peer may connect. */
+    long remainingMs(PeerKey peer, long nowMs) {
         Penalty penalty = byPeer.get(peer);
         return penalty == null ? 0 : Math.max(0, penalty.untilMs() - nowMs);
     }
 
-    /** What it had done. */
-    String reason(PeerKey peer) {
+    /** Returns the peer's last violation, or an empty string. */
+    String cause(PeerKey peer) {
         Penalty penalty = byPeer.get(peer);
-        return penalty == null ? "" : penalty.reason();
+        return penalty == null ? "" : penalty.cause();
     }
 }

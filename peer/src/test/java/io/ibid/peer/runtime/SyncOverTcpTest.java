@@ -55,7 +55,7 @@ class SyncOverTcpTest {
 
     @Test
     void a_download_of_more_than_may_be_staged_waits_alone_and_the_log_says_so() {
-        try (LogLines log = new LogLines("io.ibid.core.sync.receive.Granting");
+        try (LogLines log = new LogLines("io.ibid.core.sync.receive");
                 OpenDatabase one = open("t");
                 OpenDatabase other = OpenDatabase.open(
                         DatabaseOptions.peer(null, "t").under(Map.of("DITTO_STAGING_BYTES_MAX", "1048576")))) {
@@ -78,7 +78,7 @@ class SyncOverTcpTest {
 
     @Test
     void whoever_dials_the_port_of_another_program_is_told_so_once() throws Exception {
-        try (LogLines log = new LogLines("io.ibid.core.sync.Dialling");
+        try (LogLines log = new LogLines("io.ibid.core.sync.Dialer");
                 ServerSocket program = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 OpenDatabase lost = open("t")) {
             lost.sync().start(List.of(), List.of("127.0.0.1:" + program.getLocalPort()));

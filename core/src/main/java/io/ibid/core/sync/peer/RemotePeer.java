@@ -5,16 +5,21 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 
 /**
- * The other end of a session, as its HELLO says. Immutable.
+ * A remote peer as its HELLO describes it. Immutable.
  *
- * @param tombstoneTtlHours how long it keeps what is left of deleted documents; 0: for ever
- * @param capabilities the bits of its HELLO
+ * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
+ * @param capabilities the capability bits of {@link Message.Hello}
  */
 public record RemotePeer(
         PeerKey peerKey, StoreId storeId, boolean isServer, long tombstoneTtlHours, long capabilities) {
     private static final long HOUR_MS = 3_600_000;
 
-    /** Whether what it wants anew can come beside what is live. */
+    /** Whether it reads compressed frames. */
+    public boolean supportsLz4() {
+        return has(Message.Hello.LZ4);
+    }
+
+    /** Whether it accepts backfills on lanes of their own. */
     public boolean takesLanes() {
         return has(Message.Hello.LANES);
     }
@@ -34,7 +39,7 @@ public record RemotePeer(
         return has(Message.Hello.LARGE_VECTORS);
     }
 
-    /** Whether its stale copies of deleted documents shall be taken. */
+    /** Whether its stale copies may bring back documents whose tombstones were purged. */
     public boolean resurrects() {
         return has(Message.Hello.RESURRECTS);
     }
@@ -43,7 +48,7 @@ public record RemotePeer(
         return (capabilities & capability) != 0;
     }
 
-    /** The hour since 1970 of the oldest tombstones that it keeps; 0 when it keeps all. */
+    /** The hour since 1970 of the oldest tombstones that it keeps; 0 if it keeps all. */
     public long keepsTombstonesFrom(long wallMs) {
         return tombstoneTtlHours == 0 ? 0 : Math.max(0, wallMs / HOUR_MS - tombstoneTtlHours);
     }

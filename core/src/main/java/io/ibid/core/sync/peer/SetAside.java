@@ -1,8 +1,11 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.slf4j.Logger;
 
 /**
  * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's acknowledgement, so the two
@@ -30,7 +34,9 @@ public record SetAside(
         SetAsideList outgoing, SetAsideList incoming, long heardReport, long clockMs, boolean wasUnreported) {
     public static final SetAside NONE = new SetAside(SetAsideList.EMPTY, SetAsideList.EMPTY, 0, 0, false);
 
-    /** Tells this layout from that of the first release, which begins with the length of a collection's name. */
+    private static final Logger log = Logs.of(SetAside.class);
+
+    /** Distinguishes this layout from that of the first release, which begins with the length of a collection's name. */
     private static final int LAYOUT = 0;
 
     public SetAside withOutgoing(SetAsideList list) {
@@ -95,6 +101,24 @@ public record SetAside(
         outgoing.write(out);
         incoming.write(out);
         return out.varint(clockMs).u8(wasUnreported ? 1 : 0).toByteArray();
+    }
+
+    /** Reads a stored row. The row may be older than the store, so documents that were evicted since are dropped from it. */
+    static SetAside load(Acknowledgement row, Published opened) {
+        SetAside saved;
+        try {
+            saved = decode(row);
+        } catch (MalformedException e) {
+            log.warn(
+                    "Cannot read the list of documents set aside for {}, so the next session compares all documents: {}",
+                    PeerKey.of(row.peerKey()),
+                    e.getMessage());
+            return NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
+        }
+        SetAsideList outgoing = saved.outgoing();
+        return saved.withOutgoing(outgoing.without(outgoing.documents().keySet().stream()
+                .filter(key -> outgoing.isGone(key, opened))
+                .toList()));
     }
 
     /**

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * <p>Each document has a <em>mark</em>, and the smaller of two marks wins. At the sender it is the last commit that the remote peer
  * has in spite of the document. At the receiver it is the wall time from which asking again can help.
  *
- * <p>The list is bounded. Of the documents that find no room, only the smallest mark is kept.
+ * <p>The list is bounded. Of the documents that do not fit, only the smallest mark is kept.
  */
 public final class SetAsideList {
     /** The mark that holds nothing back, and that is never due. */
@@ -78,11 +78,20 @@ public final class SetAsideList {
         return leastMark;
     }
 
+    /** At the sender: names the first document and why it cannot be sent; empty if none is listed. */
+    String describeFirst() {
+        Map.Entry<DocumentKey, Entry> first = documents.firstEntry();
+        return first == null
+                ? ""
+                : "document " + first.getKey().id() + " in " + first.getKey().collection() + " cannot be sent: "
+                        + first.getValue().reason().explanation();
+    }
+
     public boolean isHalfEmpty() {
         return 2 * bytes <= SyncThreshold.SET_ASIDE_BYTES.value();
     }
 
-    /** This list with more documents, as far as there is room. */
+    /** This list with more documents, as far as they fit. */
     public SetAsideList with(Map<DocumentKey, Entry> more) {
         if (more.isEmpty()) {
             return this;

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
 import java.util.ArrayList;
@@ -9,97 +10,81 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this database wants to have from its partners: a set of queries, each counted by how many have asked for it. Equal queries,
- * however written, are one. Not persistent: who wants documents says so after every start. Loop only.
+ * The queries that this database asks of remote peers, with a reference count each. Queries with the same canonical form are one. Nothing is
+ * stored: applications subscribe again after every start. Loop only.
  */
 public final class Subscriptions {
+    private record Counted(SubscriptionQuery query, int references) {}
+
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
     private final SubscriptionQuota quota = new SubscriptionQuota();
     private final RoutingFields routing;
-    private final Timers timers;
-    private final Runnable onChange;
-    private @Nullable SubscriptionQuery ofServers;
-    private boolean isChangeTold = true;
+    private final CoalescingTimer notification;
+    private @Nullable SubscriptionQuery serverQuery;
 
-    private static final class Counted {
-        final SubscriptionQuery query;
-        int holders;
-
-        Counted(SubscriptionQuery query) {
-            this.query = query;
-        }
-    }
-
-    /** @param onChange told of several changes of one moment together */
+    /** @param onChange called once for all changes that one task of the loop makes */
     public Subscriptions(RoutingFields routing, Timers timers, Runnable onChange) {
         this.routing = routing;
-        this.timers = timers;
-        this.onChange = onChange;
+        this.notification = new CoalescingTimer(timers, onChange);
     }
 
-    /** Any thread. A query from a user is admitted here before it is {@link #add added}. */
+    /** Any thread. A user's query must be admitted here before it is {@link #add added}. */
     public SubscriptionQuota quota() {
         return quota;
     }
 
-    /** Wants the query; to be {@link #remove removed} as often as added. */
+    /** Subscribes until the query is {@link #remove removed} as often as it was added. */
     public void add(SubscriptionQuery query) {
-        Counted counted = queries.computeIfAbsent(QueryKey.of(query), key -> new Counted(query));
-        counted.holders++;
-        if (counted.holders == 1) {
+        QueryKey key = QueryKey.of(query);
+        Counted counted = queries.get(key);
+        if (counted != null) {
+            queries.put(key, new Counted(counted.query(), counted.references() + 1));
+        } else {
+            queries.put(key, new Counted(query, 1));
             routing.add(query);
-            changed();
+            notification.schedule(0);
         }
     }
 
-    /** Wants it once less. What was received stays; it is no longer kept up to date when nobody wants it. */
+    /** Drops one reference. After the last, the received documents stay but are no longer updated. */
     public void remove(SubscriptionQuery query) {
         QueryKey key = QueryKey.of(query);
         Counted counted = queries.get(key);
         if (counted == null) {
             throw new AssertionError("a subscription was removed more often than added: " + key);
         }
-        counted.holders--;
-        if (counted.holders == 0) {
+        if (counted.references() > 1) {
+            queries.put(key, new Counted(counted.query(), counted.references() - 1));
+        } else {
             queries.remove(key);
-            changed();
+            notification.schedule(0);
         }
     }
 
-    /** Wants this of servers besides, and no longer what was said here before. Others do not hear of it, and no list shows it. */
+    /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #wanted}. */
     public void wantOfServers(@Nullable SubscriptionQuery query) {
-        if (!Objects.equals(query, ofServers)) {
-            ofServers = query;
-            changed();
+        if (!Objects.equals(query, serverQuery)) {
+            serverQuery = query;
+            notification.schedule(0);
         }
     }
 
-    private void changed() {
-        if (isChangeTold) {
-            isChangeTold = false;
-            timers.after(0, () -> {
-                isChangeTold = true;
-                onChange.run();
-            });
-        }
-    }
-
-    /** The queries, each once, in a fixed order; those on system collections, which select nothing, are left out. */
+    /** The distinct queries in a fixed order, without those on system collections, which select nothing. */
     public List<SubscriptionQuery> wanted() {
         List<SubscriptionQuery> wanted = new ArrayList<>();
         for (Counted counted : queries.values()) {
-            if (!counted.query.isSystem()) {
-                wanted.add(counted.query);
+            if (!counted.query().isSystem()) {
+                wanted.add(counted.query());
             }
         }
         return wanted;
     }
 
-    /** What is wanted of this partner. */
-    public List<SubscriptionQuery> wantedOf(RemotePeer partner) {
+    /** The queries to send to this remote peer. */
+    public List<SubscriptionQuery> wantedOf(RemotePeer remote) {
         List<SubscriptionQuery> wanted = wanted();
-        if (ofServers != null && partner.isServer()) {
-            wanted.add(ofServers);
+        if (serverQuery != null && remote.isServer()) {
+            wanted.add(serverQuery);
         }
         return wanted;
     }

@@ -4,35 +4,39 @@ import io.ibid.core.env.Logs;
 import org.slf4j.Logger;
 
 /**
- * How long what is left of deleted documents is kept: as the settings of this device say, but no longer than at any server that it meets.
- * A tombstone that outlives the server's would be new to the server when it comes back, and would come back for ever. Loop only.
+ * How long tombstones are kept: as long as configured, but no longer than any server that this device connects to keeps them. A tombstone
+ * that outlived the server's would be new to the server, and would circulate for ever. In all hours here, 0 means for ever. Loop only.
  */
 public final class TombstoneTtl {
     private static final Logger log = Logs.of(TombstoneTtl.class);
 
     private final boolean isServer;
-    private long ownHours;
+    private long configuredHours;
     private boolean resurrects;
-    /** The least that a server has told; 0: none has, or all keep them for ever. */
-    private long serversHours;
 
-    /** @param ownHours 0: for ever */
-    public TombstoneTtl(boolean isServer, long ownHours) {
+    /** The shortest time in any server's HELLO; also 0 before the first. */
+    private long serverHours;
+
+    public TombstoneTtl(boolean isServer, long configuredHours) {
         this.isServer = isServer;
-        this.ownHours = ownHours;
+        this.configuredHours = configuredHours;
     }
 
-    /** What the settings of this device say from now on; 0: for ever. */
+    /** Applies a new {@code tombstone_ttl_hours}. */
     public void keepFor(long hours) {
-        if (hours != ownHours) {
-            ownHours = hours;
-            warn();
+        if (hours != configuredHours) {
+            configuredHours = hours;
+            warnIfCapped();
         }
     }
 
-    /** What the settings of this device say; 0: for ever. */
-    public long ownHours() {
-        return ownHours;
+    public long configuredHours() {
+        return configuredHours;
+    }
+
+    /** The time that applies. */
+    public long hours() {
+        return isCapped() ? serverHours : configuredHours;
     }
 
     public void setResurrects(boolean resurrects) {
@@ -44,29 +48,24 @@ public final class TombstoneTtl {
         return resurrects;
     }
 
-    public void met(RemotePeer partner) {
-        long told = partner.tombstoneTtlHours();
-        if (partner.isServer() && !isServer && told > 0 && (serversHours == 0 || told < serversHours)) {
-            serversHours = told;
-            warn();
+    public void onConnected(RemotePeer remote) {
+        long remoteHours = remote.tombstoneTtlHours();
+        if (remote.isServer() && !isServer && remoteHours > 0 && (serverHours == 0 || remoteHours < serverHours)) {
+            serverHours = remoteHours;
+            warnIfCapped();
         }
     }
 
-    private void warn() {
-        if (isTooLong()) {
+    private void warnIfCapped() {
+        if (isCapped()) {
             log.warn(
-                    "tombstone_ttl_hours is {} here and {} at the server: the server's counts",
-                    ownHours == 0 ? "for ever" : ownHours,
-                    serversHours);
+                    "tombstone_ttl_hours is {} here but {} at the server; the server's shorter time applies",
+                    configuredHours == 0 ? "unlimited" : configuredHours,
+                    serverHours);
         }
     }
 
-    private boolean isTooLong() {
-        return serversHours > 0 && (ownHours == 0 || ownHours > serversHours);
-    }
-
-    /** How long they are kept in fact; 0: for ever. */
-    public long hours() {
-        return isTooLong() ? serversHours : ownHours;
+    private boolean isCapped() {
+        return serverHours > 0 && (configuredHours == 0 || configuredHours > serverHours);
     }
 }

@@ -1,8 +1,10 @@
 /**
- * What is known of a partner: who it is, what it may have, what we want of it and how far that has come.
+ * What this database knows about remote peers, across sessions.
  *
- * <p>{@link io.ibid.core.sync.peer.Access} is asked before anything leaves. {@link io.ibid.core.sync.peer.Subscriptions} is what this
- * database wants, and a {@link io.ibid.core.sync.peer.ResumeToken} says what of it is here already.
+ * <p>{@link io.ibid.core.sync.peer.RemotePeer} is what a peer's HELLO states, and {@link io.ibid.core.sync.peer.Access} what the peer may
+ * read and write. {@link io.ibid.core.sync.peer.PeerProgress} holds its position in both directions, and {@link
+ * io.ibid.core.sync.peer.PeerRegistry} stores and expires those. {@link io.ibid.core.sync.peer.Subscriptions} is what this database asks of
+ * remote peers, and a {@link io.ibid.core.sync.peer.ResumeToken} states how much of that has arrived.
  */
 @NullMarked
 package io.ibid.core.sync.peer;

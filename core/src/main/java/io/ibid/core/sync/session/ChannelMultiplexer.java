@@ -4,6 +4,7 @@ import io.ibid.core.env.Channel;
 import io.ibid.core.env.Link;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
@@ -11,21 +12,23 @@ import java.util.List;
 
 /** The conversations of one session on other channels than its own. They come last: documents first. Loop only. */
 final class ChannelMultiplexer {
-    private final SessionHost host;
+    private final SyncHost host;
+    private final List<SideChannel> channels;
     /** One for each of {@link SessionHost#sideChannels}, once both sides have said HELLO. */
     private List<Channel> sides = List.of();
 
-    ChannelMultiplexer(SessionHost host) {
+    ChannelMultiplexer(SyncHost host, List<SideChannel> channels) {
         this.host = host;
+        this.channels = channels;
     }
 
     /** Both sides have said HELLO. */
     void begin(Session session, RemotePeer partner) {
         SideChannel.Line line = line(host, session, partner);
-        sides = host.sideChannels().stream().map(channel -> channel.begin(line)).toList();
+        sides = channels.stream().map(channel -> channel.begin(line)).toList();
     }
 
-    private static SideChannel.Line line(SessionHost host, Session session, RemotePeer partner) {
+    private static SideChannel.Line line(SyncHost host, Session session, RemotePeer partner) {
         Link link = session.link();
         return new SideChannel.Line() {
             @Override
@@ -84,7 +87,7 @@ final class ChannelMultiplexer {
                     "a frame of " + frame.length + " bytes; " + SyncThreshold.FRAME_BYTES.value() + " are allowed");
         }
         for (int i = 0; i < sides.size(); i++) {
-            if (host.sideChannels().get(i).number() == (frame[0] & 0xff)) {
+            if (channels.get(i).number() == (frame[0] & 0xff)) {
                 sides.get(i).received(frame);
                 return;
             }

@@ -8,6 +8,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -15,36 +16,38 @@ import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import org.slf4j.Logger;
 
-/** The first words of a session: what this side says of itself, and whether what the partner says of itself will do. Loop only. */
+/** Builds our HELLO and validates the remote peer's. Whether a valid peer is admitted is for {@link SessionHost#onHello} to decide. Loop only. */
 final class Handshake {
     private static final Logger log = Logs.of(Handshake.class);
 
-    private static final int PARTNER_FRAME_BYTES_MIN = 512 << 10;
+    /** Every peer must accept frames of this size. */
+    private static final int REMOTE_FRAME_BYTES_MIN = 512 << 10;
+
     private static final long MINUTE_MS = 60_000;
 
-    private final SessionHost host;
+    private final SyncHost host;
     private final Link link;
     private final byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
     private final long hlc;
 
-    Handshake(SessionHost host, Link link) {
+    Handshake(SyncHost host, Link link) {
         this.host = host;
         this.link = link;
         this.hlc = HybridClock.at(host.env().clock().wallMs());
         host.env().randomness().fill(nonce);
     }
 
-    /** The clock that {@link #hello} tells. */
+    /** The timestamp in our HELLO. */
     long hlc() {
         return hlc;
     }
 
-    /** Random, and of this link alone. */
+    /** The random bytes in our HELLO, which identify this link. */
     byte[] nonce() {
         return nonce;
     }
 
-    Message hello() {
+    Message.Hello hello() {
         SyncConfig config = host.config();
         try (Published published = host.published()) {
             return new Message.Hello(
@@ -56,26 +59,34 @@ final class Handshake {
                     published.commitId(),
                     hlc,
                     nonce,
-                    Message.Hello.LANES
-                            | Message.Hello.LAZY
-                            | Message.Hello.REFUSALS
-                            | Message.Hello.LARGE_VECTORS
-                            | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
-                            | (config.compresses() ? Message.Hello.LZ4 : 0),
+                    capabilities(),
                     SyncThreshold.FRAME_BYTES.intValue(),
-                    host.tombstones().ownHours(),
+                    host.tombstones().configuredHours(),
                     link.credential());
         }
     }
 
-    /** Who has greeted. */
-    RemotePeer partner(Message.Hello hello) {
+    private long capabilities() {
+        return Message.Hello.LANES
+                | Message.Hello.LAZY
+                | Message.Hello.REFUSALS
+                | Message.Hello.LARGE_VECTORS
+                | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
+                | (host.config().compresses() ? Message.Hello.LZ4 : 0);
+    }
+
+    /**
+     * Returns the peer that the HELLO describes.
+     *
+     * @throws ProtocolException if its database, frame limit or credential is unacceptable
+     */
+    RemotePeer validate(Message.Hello hello) {
         if (!hello.databaseId().equals(host.config().databaseId())) {
             throw new ProtocolException(
                     FaultCode.DATABASE,
                     "this is database \"" + host.config().databaseId() + "\", not \"" + hello.databaseId() + "\"");
         }
-        if (hello.frameBytesMax() < PARTNER_FRAME_BYTES_MIN) {
+        if (hello.frameBytesMax() < REMOTE_FRAME_BYTES_MIN) {
             throw new ProtocolException(
                     FaultCode.LIMIT, "HELLO with frames of only " + hello.frameBytesMax() + " bytes");
         }
@@ -91,25 +102,20 @@ final class Handshake {
                 hello.capabilities());
     }
 
-    SessionKey key(Message.Hello hello, boolean isDialler) {
-        return isDialler ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce);
+    SessionKey sessionKey(Message.Hello hello) {
+        return link.isDialler() ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce);
     }
 
-    /** Warns when the clock here and the partner's are far apart: what one of them writes now wins over what the other writes later. */
-    void compareClocks(Message.Hello hello, RemotePeer partner) {
-        host.setAside(partner).clockShows(HybridClock.milliseconds(hello.hlc()));
-        long aheadMs =
-                HybridClock.milliseconds(hello.hlc()) - host.env().clock().wallMs();
+    /** Records the remote peer's clock, and warns of a large skew: writes of the peer that is ahead win over later writes of the other. */
+    void compareClocks(Message.Hello hello, RemotePeer remote) {
+        long remoteMs = HybridClock.milliseconds(hello.hlc());
+        host.progress(remote).observeClock(remoteMs);
+        long aheadMs = remoteMs - host.env().clock().wallMs();
         if (StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs))) {
-            String what = "its clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
-                    + (aheadMs > 0 ? "ahead of" : "behind") + " the one here";
-            log.warn("{}: {}", partner.peerKey(), what);
-            host.blamed(partner, what);
+            String skew = "the remote peer's clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
+                    + (aheadMs > 0 ? "ahead of" : "behind") + " the local clock; correct the clock that is wrong";
+            log.warn("Clock skew with {}: {}", remote.peerKey(), skew);
+            host.blamed(remote, skew);
         }
-    }
-
-    /** Whether frames may be compressed. */
-    boolean compresses(Message.Hello hello) {
-        return host.config().compresses() && (hello.capabilities() & Message.Hello.LZ4) != 0;
     }
 }

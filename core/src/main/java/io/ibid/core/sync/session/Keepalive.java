@@ -2,70 +2,65 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.threshold.SyncThreshold;
 
-/** Judges a link by its silence alone: one that says nothing for a while is asked, one that does not answer is dead. Loop only. */
+/** The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. Loop only. */
 final class Keepalive {
-    /** When the link began, or when the remote peer last got on with its handshake. */
-    private long startedMs;
+    sealed interface Verdict {}
 
-    private long receivedMs;
-    private long askedMs;
-    private long sentMs;
+    record Alive(boolean needsPing, long nextCheckMs) implements Verdict {}
+
+    record Dead(String cause) implements Verdict {}
+
+    /** Not a protocol violation: the remote peer or the network may just be slow. */
+    record HandshakeTimeout(String cause) implements Verdict {}
+
+    private long handshakeStartMs;
+    private long lastReceivedMs;
+    private long lastSentMs;
+    private long lastPingMs;
 
     Keepalive(long nowMs) {
-        startedMs = nowMs;
-        receivedMs = nowMs;
-        askedMs = nowMs;
+        handshakeStartMs = nowMs;
+        lastReceivedMs = nowMs;
+        lastPingMs = nowMs;
     }
 
-    /** What a look at the link comes to. */
-    sealed interface Verdict {
-        /** Alive; to be asked now or not, and to be looked at again. */
-        record Fine(boolean asks, long againMs) implements Verdict {}
-
-        record Dead(String what) implements Verdict {}
-
-        /** The handshake has not finished in time. That is no violation: the remote peer or the network may be slow. */
-        record Overdue(String what) implements Verdict {}
+    void onFrameReceived(long nowMs) {
+        lastReceivedMs = nowMs;
     }
 
-    /** A frame has come. */
-    void received(long nowMs) {
-        receivedMs = nowMs;
+    void onFrameSent(long nowMs) {
+        lastSentMs = nowMs;
     }
 
-    /** SUBS has come. On a slow link several large ones can take longer than one timeout before RESUME follows. */
-    void handshakeAdvanced(long nowMs) {
-        startedMs = nowMs;
+    /** Called for each SUBS: on a slow link, several large ones can take longer than the timeout before RESUME follows. */
+    void restartHandshakeTimeout(long nowMs) {
+        handshakeStartMs = nowMs;
     }
 
-    /** A frame has left. */
-    void sent(long nowMs) {
-        sentMs = nowMs;
-    }
-
-    Verdict look(long nowMs, boolean isGreeted, boolean isResumed) {
-        if (!isGreeted && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy(nowMs - startedMs)) {
-            return new Verdict.Overdue("no HELLO within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms");
+    /** The caller must send a PING if the verdict needs one. */
+    Verdict check(long nowMs, boolean hasHello, boolean hasResume) {
+        SyncThreshold handshakeTimeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;
+        if (!hasHello && handshakeTimeout.isReachedBy(nowMs - handshakeStartMs)) {
+            return new HandshakeTimeout("no HELLO within " + handshakeTimeout.value() + " ms");
         }
-        if (!isResumed && SyncThreshold.HANDSHAKE_TIMEOUT_MS.isReachedBy((nowMs - startedMs) / 2)) {
-            return new Verdict.Overdue(
-                    "no RESUME within " + SyncThreshold.HANDSHAKE_TIMEOUT_MS.value() + " ms after HELLO");
+        if (!hasResume && handshakeTimeout.isReachedBy((nowMs - handshakeStartMs) / 2)) {
+            return new HandshakeTimeout("no RESUME within " + handshakeTimeout.value() + " ms after HELLO");
         }
-        long silentMs = nowMs - receivedMs;
+        long silentMs = nowMs - lastReceivedMs;
         if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(silentMs)) {
-            return new Verdict.Dead("silent for " + silentMs + " ms");
+            return new Dead("silent for " + silentMs + " ms");
         }
-        // Who only listens must speak up too: on a slow link the partner's question waits behind all that it has sent.
+        // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
         long intervalMs = SyncThreshold.KEEPALIVE_INTERVAL_MS.value();
-        boolean asks = isGreeted
-                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(Math.max(silentMs, nowMs - sentMs))
-                && nowMs - askedMs >= intervalMs;
-        if (asks) {
-            askedMs = nowMs;
+        boolean needsPing = hasHello
+                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(Math.max(silentMs, nowMs - lastSentMs))
+                && nowMs - lastPingMs >= intervalMs;
+        if (needsPing) {
+            lastPingMs = nowMs;
         }
-        long againMs = silentMs < intervalMs
+        long nextCheckMs = silentMs < intervalMs
                 ? intervalMs - silentMs
                 : Math.min(intervalMs, SyncThreshold.KEEPALIVE_TIMEOUT_MS.value() - silentMs);
-        return new Verdict.Fine(asks, Math.max(againMs, 1));
+        return new Alive(needsPing, Math.max(nextCheckMs, 1));
     }
 }

@@ -2,15 +2,19 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SessionKey;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -18,67 +22,86 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One link to one partner: the greeting, the frames, the heartbeat of the link, and two independent directions. A state machine: frames,
- * timers and commits go in, frames come out; loop only.
+ * The state machine of one link to a remote peer: frames, timers and commits go in, and frames come out. After the {@link Handshake} it
+ * dispatches each message to its {@link Sender} or its {@link Receiver}.
  *
- * <p>A partner that breaks the protocol gets an ERROR that names what it did, and the link is closed; no other session notices.
+ * <p>A remote peer that breaks the protocol gets an ERROR that names the violation, and the link is closed. Loop only.
  */
 public final class Session implements Link.Handler, SessionContext {
     private static final Logger log = Logs.of(Session.class);
 
+    /** The least delay before reconnecting to a peer that has rejected our credential or denied the connection. */
     private static final long DENIED_RETRY_MS = 1_000;
 
-    private final SessionHost host;
+    private enum Phase implements CheckedPhase<Phase> {
+        /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
+        HANDSHAKE,
+        /** The remote peer is admitted, and both directions run. */
+        OPEN,
+        /** Nothing is sent or handled any more, but the link has not reported its close. */
+        ENDED,
+        CLOSED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (next) {
+                case HANDSHAKE -> false;
+                case OPEN -> this == HANDSHAKE;
+                case ENDED -> this == HANDSHAKE || this == OPEN;
+                case CLOSED -> this == ENDED;
+            };
+        }
+    }
+
+    private record Directions(Sender sender, Receiver receiver, PeerProgress progress) {}
+
+    private final SyncHost host;
+    private final SessionHost owner;
     private final Link link;
     private final FrameWriter out;
     private final FrameReader in;
-    private final Handshake greeting;
-    private final Keepalive linkWatch;
-    private final ChannelMultiplexer sideTalk;
-    private final String dialled;
+    private final Handshake handshake;
+    private final Keepalive keepalive;
+    private final ChannelMultiplexer sideChannels;
+    private Phase phase = Phase.HANDSHAKE;
 
-    private @Nullable RemotePeer partner;
+    /** Set by a valid HELLO, even if the peer is not admitted. */
+    private @Nullable RemotePeer remote;
+
+    /** Set on entering OPEN, and kept after the end for the owner's accounting. */
     private @Nullable Directions directions;
-    private boolean compresses;
-    private boolean ended;
-    private @Nullable FaultCode error;
-    private long retryAfterMs;
-    private boolean closed;
-    private Timers.@Nullable Timer watch;
 
-    /**
-     * Greets the partner.
-     *
-     * @param dialled the address that was dialled; empty when the partner dialled
-     */
-    public Session(SessionHost host, Link link, String dialled) {
+    /** The ERROR that ended the session, sent or received. */
+    private Message.@Nullable Fault fault;
+
+    private Timers.@Nullable Timer tickTimer;
+
+    /** Starts the handshake by sending HELLO. */
+    public Session(SyncHost host, SessionHost owner, Link link) {
         this.host = host;
+        this.owner = owner;
         this.link = link;
-        this.dialled = dialled;
-        this.sideTalk = new ChannelMultiplexer(host);
+        this.sideChannels = new ChannelMultiplexer(host, owner.sideChannels());
         this.in = new FrameReader(host.ablation());
-        this.greeting = new Handshake(host, link);
-        this.out = new FrameWriter(greeting.hlc());
-        this.linkWatch = new Keepalive(now());
+        this.handshake = new Handshake(host, link);
+        this.out = new FrameWriter(handshake.hlc());
+        this.keepalive = new Keepalive(nowMs());
         event(() -> {
-            send(greeting.hello());
-            host.sideChannels().forEach(channel -> out.introduce(channel.introduction()));
-            watch();
+            send(handshake.hello());
+            owner.sideChannels().forEach(channel -> out.addIntroduction(channel.introduction()));
+            tick();
         });
     }
 
     // ---- events
 
-    /** Runs what an event causes, sends what came of it, and ends the session when the partner was found to break the protocol. */
     @Override
     public void event(Runnable body) {
-        if (ended) {
+        if (isEnded()) {
             return;
         }
         try {
@@ -87,26 +110,26 @@ public final class Session implements Link.Handler, SessionContext {
         } catch (ProtocolException e) {
             fail(e.fault(), String.valueOf(e.getMessage()));
             if (e.fault().isViolation()) {
-                host.violated(this, String.valueOf(e.getMessage()));
+                owner.onViolation(this, String.valueOf(e.getMessage()));
             }
         } catch (IbidException e) {
-            host.unreadable(this, e);
+            owner.onStoreFailure(this, e);
         }
     }
 
     @Override
     public void received(byte[] frame) {
         event(() -> {
-            linkWatch.received(now());
+            keepalive.onFrameReceived(nowMs());
             if (ChannelMultiplexer.isAside(frame)) {
-                sideTalk.received(frame);
+                sideChannels.received(frame);
                 return;
             }
             in.open(frame);
-            for (Message message = in.next(); message != null && !ended; message = in.next()) {
-                Message passed = host.interceptor().inbound(this, message);
+            for (Message message = in.next(); message != null && !isEnded(); message = in.next()) {
+                Message passed = owner.interceptor().inbound(this, message);
                 if (passed != null) {
-                    on(passed);
+                    dispatch(passed);
                 }
             }
         });
@@ -114,138 +137,148 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void drained() {
-        event(() -> {
-            if (directions != null) {
-                directions.supply().drained();
-            }
-            sideTalk.drained();
+        eventIfOpen(() -> {
+            sender().drained();
+            sideChannels.drained();
         });
     }
 
-    @Override
-    public void closed(String reason) {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        if (!ended) {
-            host.broken(this, reason);
-        }
-        end();
-        host.ended(this, reason);
-    }
-
-    /** A commit was published. */
+    /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
-        event(() -> {
-            if (directions != null) {
-                directions.onCommit(commit);
-            }
+        eventIfOpen(() -> {
+            sender().onCommit(commit);
+            receiver().onCommit(commit);
         });
     }
 
-    /** What this side lets through has changed. */
-    public void filterChanged() {
-        event(() -> {
-            if (directions != null) {
-                directions.supply().filterChanged();
-            }
-        });
+    /** The local sync scopes have changed. */
+    public void onFilterChanged() {
+        eventIfOpen(() -> sender().filterChanged());
     }
 
-    /** A download that was shown early has ended, and nobody has to wait for it any more. */
-    public void previewEnded() {
-        if (directions != null) {
-            directions.supply().wake();
+    /** The local subscriptions have changed. */
+    public void onSubscriptionsChanged() {
+        eventIfOpen(() -> receiver().wantedChanged());
+    }
+
+    /** A progressive initial sync has ended, so the sender may continue with what it held back. */
+    public void onProgressiveSyncEnded() {
+        if (phase == Phase.OPEN) {
+            sender().wake();
         }
     }
 
-    /** The set of subscriptions has changed. */
-    public void wantedChanged() {
-        event(() -> {
-            if (directions != null) {
-                directions.receive().wantedChanged();
-            }
-        });
+    private void eventIfOpen(Runnable body) {
+        if (phase == Phase.OPEN) {
+            event(body);
+        }
     }
 
-    // ---- messages
+    // ---- incoming messages
 
-    private void on(Message message) {
-        log.trace("{} says {}", link.remoteAddress(), message);
-        if (message instanceof Message.Hello hello) {
-            greet(hello);
-            return;
-        }
-        if (message instanceof Message.Ping ping) {
-            if (!ping.isAnswer()) {
-                send(new Message.Ping(true, ping.echo()));
+    /**
+     * A message from the remote peer's receiver goes to our sender, and the reverse. Each direction checks whether its phase allows the
+     * message. {@link FrameReader} has already rejected a second HELLO, and anything but PING and ERROR before the first.
+     */
+    private void dispatch(Message message) {
+        log.trace("Received from {}: {}", link.remoteAddress(), message);
+        switch (message) {
+            case Message.Hello m -> onHello(m);
+            case Message.Fault m -> onFault(m);
+            case Message.Ping m -> {
+                if (!m.isAnswer()) {
+                    send(new Message.Ping(true, m.echo()));
+                }
             }
-            return;
-        }
-        if (message instanceof Message.Fault fault) {
-            error = fault.code();
-            if (fault.code() == FaultCode.AUTH) {
-                link.credentialRefused();
+            case Message.Subs m -> {
+                keepalive.restartHandshakeTimeout(nowMs());
+                sender().on(m);
             }
-            retryAfterMs = fault.code() == FaultCode.DENIED || fault.code() == FaultCode.AUTH
-                    ? Math.max(DENIED_RETRY_MS, fault.retryAfterMs())
-                    : fault.retryAfterMs();
-            host.failed(this, fault.code(), fault.text(), true);
-            end("the partner ended the session: " + fault.code().name().toLowerCase(Locale.ROOT) + ": " + fault.text());
-            return;
+            case Message.Resume m -> {
+                sender().on(m);
+                if (!m.unfinished().isEmpty()) {
+                    receiver().partnerCarriesOn();
+                }
+            }
+            case Message.Ack m -> sender().on(m);
+            case Message.Need m -> sender().on(m);
+            case Message.Forget m -> sender().on(m);
+            case Message.Credit m -> sender().on(m);
+            case Message.Mode m -> sender().on(m);
+            case Message.Refused m -> sender().on(m);
+            case Message.SetAside m -> receiver().on(m);
+            case Message.ResumeOk m -> receiver().on(m);
+            case Message.Reset m -> receiver().on(m);
+            case Message.Chunk m -> receiver().on(m);
+            case Message.Cut m -> receiver().on(m, sender().arrivedUpTo());
+            case Message.Recon m -> {
+                if (m.step().isFromSender()) {
+                    receiver().on(m);
+                } else {
+                    sender().on(m);
+                }
+            }
+            case Message.Held m -> {
+                if (m.holding().isFromSender()) {
+                    receiver().on(m);
+                } else {
+                    sender().on(m);
+                }
+            }
         }
-        if (directions == null) {
-            throw new ProtocolException(message.label() + " before HELLO");
-        }
-        if (message instanceof Message.Subs) {
-            linkWatch.handshakeAdvanced(now());
-        }
-        directions.on(message);
     }
 
-    private void greet(Message.Hello hello) {
-        RemotePeer greeted = greeting.partner(hello);
-        partner = greeted;
-        host.greeted(this, hello.nonce());
-        if (ended) {
+    private void onHello(Message.Hello hello) {
+        RemotePeer peer = handshake.validate(hello);
+        remote = peer;
+        owner.onHello(this, peer, hello.nonce());
+        if (isEnded()) {
             return;
         }
-        greeting.compareClocks(hello, greeted);
-        compresses = greeting.compresses(hello);
-        SessionKey key = greeting.key(hello, link.isDialler());
-        Directions both =
-                new Directions(new Sender(host, this, greeted, key, out), new Receiver(host, this, greeted, key));
-        directions = both;
-        both.receive().start();
-        sideTalk.begin(this, greeted);
+        handshake.compareClocks(hello, peer);
+        SessionKey key = handshake.sessionKey(hello);
+        directions = new Directions(
+                new Sender(host, this, peer, key, out), new Receiver(host, this, peer, key), host.progress(peer));
+        phase = phase.transitionTo(Phase.OPEN, this);
+        receiver().start();
+        sideChannels.begin(this, peer);
         host.changed();
     }
 
+    private void onFault(Message.Fault received) {
+        FaultCode code = received.code();
+        boolean isDenied = code == FaultCode.DENIED || code == FaultCode.AUTH;
+        fault = new Message.Fault(
+                code, received.text(), Math.max(received.retryAfterMs(), isDenied ? DENIED_RETRY_MS : 0));
+        if (code == FaultCode.AUTH) {
+            link.credentialRefused();
+        }
+        owner.onError(this, code, received.text(), true);
+        disconnect("the partner ended the session: " + code.label() + ": " + received.text());
+    }
+
+    // ---- calls from one direction to the other
+
     @Override
     public void owe(List<Message.Wanted> behind) {
-        if (directions != null) {
-            directions.supply().owe(behind);
-        }
+        sender().owe(behind);
     }
 
     @Override
     public void offer(List<DocumentKey> documents) {
-        if (directions != null) {
-            directions.supply().offer(documents);
-        }
+        sender().offer(documents);
     }
 
     @Override
     public void reportEvicted(List<DocumentKey> documents) {
-        if (directions != null) {
-            directions.receive().reportEvicted(documents);
-        }
+        receiver().reportEvicted(documents);
     }
+
+    // ---- outgoing messages
 
     @Override
     public void send(Message message) {
-        Message passed = ended ? null : host.interceptor().outbound(this, message);
+        Message passed = isEnded() ? null : owner.interceptor().outbound(this, message);
         if (passed == null) {
             return;
         }
@@ -256,9 +289,11 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     private void flush() {
-        if (out.size() > 0 && !ended) {
-            linkWatch.sent(now());
-            link.send(out.take(), compresses);
+        if (out.size() > 0 && !isEnded()) {
+            keepalive.onFrameSent(nowMs());
+            boolean mayCompress =
+                    phase == Phase.OPEN && host.config().compresses() && remote != null && remote.supportsLz4();
+            link.send(out.take(), mayCompress);
         }
     }
 
@@ -272,34 +307,38 @@ public final class Session implements Link.Handler, SessionContext {
         return link.queuedBytes();
     }
 
-    // ---- the link's own heartbeat
+    // ---- keepalive
 
-    /** Looks at the link: says what is to be done, and when to look again. */
-    private void watch() {
-        Sender supplying = supply();
-        Keepalive.Verdict verdict = linkWatch.look(now(), partner != null, supplying != null && supplying.isResumed());
-        if (!out.isForgotten() && out.size() == 0 && supplying != null && supplying.isQuiet()) {
-            out.forget();
+    /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets the receiver start work that is due. */
+    private void tick() {
+        boolean isOpen = phase == Phase.OPEN;
+        Keepalive.Verdict verdict = keepalive.check(nowMs(), isOpen, wasEstablished());
+        if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
+            out.resetDictionaries();
         }
         switch (verdict) {
-            case Keepalive.Verdict.Overdue overdue -> fail(FaultCode.BUSY, overdue.what());
-            case Keepalive.Verdict.Dead dead -> {
-                host.broken(this, dead.what());
-                end(dead.what());
+            case Keepalive.HandshakeTimeout(String cause) -> fail(FaultCode.BUSY, cause);
+            case Keepalive.Dead(String cause) -> {
+                owner.onLinkBroken(this, cause);
+                disconnect(cause);
             }
-            case Keepalive.Verdict.Fine fine -> {
-                if (fine.asks()) {
-                    send(new Message.Ping(false, now()));
+            case Keepalive.Alive(boolean needsPing, long nextCheckMs) -> {
+                if (needsPing) {
+                    send(new Message.Ping(false, nowMs()));
                 }
-                watch = host.env().timers().after(fine.againMs(), () -> event(this::watch));
-                if (directions != null) {
-                    directions.receive().look();
+                tickTimer = host.env().timers().after(nextCheckMs, () -> event(this::tick));
+                if (isOpen) {
+                    receiver().look();
                 }
             }
         }
     }
 
-    // ---- the end
+    private long nowMs() {
+        return host.env().clock().monotonicMs();
+    }
+
+    // ---- ending
 
     @Override
     public void fail(FaultCode code, String text) {
@@ -308,108 +347,139 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void fail(FaultCode code, String text, long retryAfterMs) {
-        if (ended) {
+        if (isEnded()) {
             return;
         }
-        host.failed(this, code, text, false);
-        error = code;
-        this.retryAfterMs = retryAfterMs;
-        out.add(new Message.Fault(code, text, retryAfterMs));
+        owner.onError(this, code, text, false);
+        fault = new Message.Fault(code, text, retryAfterMs);
+        out.add(fault);
         flush();
-        end(code.name().toLowerCase(Locale.ROOT) + ": " + text);
+        disconnect(code.label() + ": " + text);
     }
 
-    /** Ends the session without a word. */
-    public void end(String reason) {
-        if (!ended) {
-            end();
+    /** Ends the session and closes the link, without sending an ERROR. */
+    public void disconnect(String reason) {
+        if (!isEnded()) {
+            end(reason);
             link.close(reason);
         }
     }
 
-    private void end() {
-        ended = true;
-        if (watch != null) {
-            watch.cancel();
+    @Override
+    public void closed(String reason) {
+        if (phase == Phase.CLOSED) {
+            return;
         }
-        if (directions != null) {
-            directions.close();
+        if (isEnded()) {
+            release(); // an event that ended the session has still run to its end
+        } else {
+            owner.onLinkBroken(this, reason);
+            end(reason);
         }
-        sideTalk.close();
+        phase = phase.transitionTo(Phase.CLOSED, this);
+        owner.onClosed(this, reason);
+    }
+
+    private void end(String reason) {
+        phase = phase.transitionTo(Phase.ENDED, this);
+        log.debug("The session with {} has ended: {}", name(), reason);
+        release();
+    }
+
+    /** Idempotent. */
+    private void release() {
+        if (tickTimer != null) {
+            tickTimer.cancel();
+        }
+        if (wasOpened()) {
+            sender().close();
+            receiver().close();
+        }
+        sideChannels.close();
+    }
+
+    // ---- state
+
+    public boolean isOpen() {
+        return phase == Phase.OPEN;
     }
 
     @Override
     public boolean isEnded() {
-        return ended;
+        return phase == Phase.ENDED || phase == Phase.CLOSED;
     }
 
-    // ---- for the engine
+    /** Whether we have admitted the remote peer, so that the directions exist. Stays true after the end. */
+    public boolean wasOpened() {
+        return directions != null;
+    }
+
+    /** Whether the remote peer has admitted us too, which it shows by sending RESUME. Stays true after the end. */
+    public boolean wasEstablished() {
+        return wasOpened() && sender().isResumed();
+    }
+
+    /** Requires {@link #wasOpened}. */
+    public Sender sender() {
+        return directions().sender();
+    }
+
+    /** Requires {@link #wasOpened}. */
+    public Receiver receiver() {
+        return directions().receiver();
+    }
+
+    /** Requires {@link #wasOpened}. */
+    public PeerProgress progress() {
+        return directions().progress();
+    }
+
+    private Directions directions() {
+        if (directions == null) {
+            throw new AssertionError("the session was never open: " + this);
+        }
+        return directions;
+    }
+
+    /** Returns null before the remote peer's HELLO. */
+    public @Nullable RemotePeer remote() {
+        return remote;
+    }
+
+    public boolean isWith(PeerKey peer) {
+        return remote != null && remote.peerKey().equals(peer);
+    }
 
     public Link link() {
         return link;
     }
 
+    /** The nonce of our HELLO. */
     public byte[] nonce() {
-        return greeting.nonce();
+        return handshake.nonce();
     }
 
-    /** What one side has ended it with; null when neither has. */
+    /** The code of the ERROR that either side has sent; null if there was none. */
     public @Nullable FaultCode error() {
-        return error;
+        return fault == null ? null : fault.code();
     }
 
-    /** How long the partner asked us to stay away. */
+    /** The least delay before reconnecting that the ERROR implies; 0 for none. */
     public long retryAfterMs() {
-        return retryAfterMs;
+        return fault == null ? 0 : fault.retryAfterMs();
     }
 
-    /** The address that was dialled; empty when the partner dialled. */
-    public String dialled() {
-        return dialled;
+    /** The remote peer's key, once it is known, and its address. For the log. */
+    public String name() {
+        return (remote == null ? "" : remote.peerKey() + " at ") + link.remoteAddress();
     }
 
-    @Nullable
-    public RemotePeer partner() {
-        return partner;
-    }
-
-    /** The partner, once both sides have said HELLO. */
-    public RemotePeer greeted() {
-        return Objects.requireNonNull(partner, "a session without a partner");
-    }
-
-    /** The partner as far as it is known, for the log. */
+    /** The phase, the remote peer's progress and the state of both directions, in one line. */
     @Override
+    @SuppressWarnings("ObjectToString")
     public String toString() {
-        return (partner == null ? "" : partner.peerKey() + " at ") + link.remoteAddress();
-    }
-
-    /** The partner has what it may have up to this commit, or will be asked about it when it resumes. */
-    public long deliveredUpTo() {
-        return directions == null ? Long.MAX_VALUE : directions.supply().deliveredUpTo();
-    }
-
-    @Nullable
-    public Sender supply() {
-        return directions == null ? null : directions.supply();
-    }
-
-    @Nullable
-    public Receiver receive() {
-        return directions == null ? null : directions.receive();
-    }
-
-    /** Both sides have said HELLO and neither has ended the session. */
-    public boolean isConnected() {
-        return directions != null && !ended;
-    }
-
-    /** Whether the remote peer has accepted the handshake, which it shows by sending RESUME. Stays true after the end. */
-    public boolean wasEstablished() {
-        return directions != null && directions.supply().isResumed();
-    }
-
-    private long now() {
-        return host.env().clock().monotonicMs();
+        return directions == null
+                ? phase + " " + name()
+                : phase + " " + link.remoteAddress() + " | " + progress() + " | " + sender() + " | " + receiver();
     }
 }

@@ -1,33 +1,33 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
-/** What a session needs of the database around it. Loop only. */
-public interface SessionHost extends SyncHost {
+/** The owner of sessions, to which each reports the steps of its life. Loop only. */
+public interface SessionHost {
 
-    /** Both sides have said HELLO. Fails the session when it shall not go on. */
-    void greeted(Session session, byte[] nonce);
-
-    /** What else is talked about on the links of sessions. */
+    /** The side channels that share each session's link. */
     List<SideChannel> sideChannels();
 
     Interceptor interceptor();
 
-    /** The partner broke the protocol. */
-    void violated(Session session, String what);
+    /** The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the peer. */
+    void onHello(Session session, RemotePeer remote, byte[] remoteNonce);
 
-    /** Our own store could not be read for the partner: ends the session, or throws what is no fault of the store. */
-    void unreadable(Session session, IbidException cause);
+    /** An ERROR was received or is about to be sent. */
+    void onError(Session session, FaultCode code, String text, boolean isFromRemote);
 
-    /** One side ends the session with an ERROR. */
-    void failed(Session session, FaultCode code, String text, boolean byPartner);
+    /** The remote peer broke the protocol. Follows {@link #onError}. */
+    void onViolation(Session session, String cause);
 
-    /** The link broke, and neither side has said why. */
-    void broken(Session session, String reason);
+    /** Ends the session if the local store could not be read, and rethrows any other failure. */
+    void onStoreFailure(Session session, IbidException cause);
 
-    /** The link is gone; last call. */
-    void ended(Session session, String reason);
+    /** The link broke or fell silent, without an ERROR from either side. */
+    void onLinkBroken(Session session, String reason);
+
+    /** The link has closed. This is the last call for the session. */
+    void onClosed(Session session, String reason);
 }

@@ -7,6 +7,7 @@ import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.peer.TokenCache;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;

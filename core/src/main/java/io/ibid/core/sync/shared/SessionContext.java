@@ -5,34 +5,37 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 
-/** A session as its two directions know it. Loop only. */
+/** What a sender or receiver can ask of its session. Loop only. */
 public interface SessionContext {
 
-    /** Runs what something other than a frame causes, a timer or work that is done, and sends what came of it. */
+    /**
+     * Runs the body, unless the session has ended, and then flushes the messages that it queued. A protocol violation or an unreadable store
+     * ends the session. Every timer and completion callback of a direction must go through here.
+     */
     void event(Runnable body);
 
-    /** Queues a message; it leaves when the event has been dealt with. */
+    /** Queues a message. It is sent at the end of the current event, or earlier if the frame is full. */
     void send(Message message);
 
-    /** How many bytes a message may carry of the stream of a lane. */
+    /** The most bytes of a lane's stream that one CHUNK may carry. */
     int chunkBytesMax();
 
-    /** What the link has not sent yet. */
+    /** The bytes that the link has accepted but not sent yet. */
     long queuedBytes();
 
-    /** The partner is behind on these documents: sends what it lacks, whatever it subscribes to. */
+    /** The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes to. */
     void owe(List<Message.Wanted> behind);
 
-    /** The partner shall be sent these documents, whatever it subscribes to. */
+    /** Has the sender send these documents, whatever the remote peer subscribes to. */
     void offer(List<DocumentKey> documents);
 
-    /** Tells the remote peer once more that these evicted documents are not here. */
+    /** Has the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);
 
-    /** Ends the session with an ERROR. */
+    /** Sends an ERROR and ends the session. */
     void fail(FaultCode code, String text);
 
-    /** Likewise, and asks the partner to stay away for so long; we do not dial it meanwhile either. */
+    /** Sends an ERROR and ends the session. Whichever peer dialed waits about {@code retryAfterMs} or more before it reconnects. */
     void fail(FaultCode code, String text, long retryAfterMs);
 
     boolean isEnded();

@@ -1,30 +1,38 @@
 package io.ibid.core.sync.shared;
 
+import io.ibid.core.sync.peer.MisdatedDocuments;
+import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.SetAside;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 
-/** What is known beyond a session about the documents that do not sync with one remote peer. Loop only. */
-public interface SetAsideLedger {
-    SetAside current();
+/** The former view of {@link PeerProgress}, for the callers that have not moved to it yet. */
+public record SetAsideLedger(PeerProgress progress, MisdatedDocuments misdated) {
+    public SetAside current() {
+        return progress.setAside();
+    }
 
-    /** Replaces the state. It is written to disk a moment later. */
-    void update(SetAside next);
+    public void update(SetAside next) {
+        progress.setSetAside(next);
+    }
 
-    /** Queues the write of the state at once. */
-    void save();
+    public void save() {
+        progress.save();
+    }
 
-    /** Our greatest commit that the remote peer has acknowledged. It passes the documents that are set aside. */
-    long acknowledged();
+    public long acknowledged() {
+        return progress.acknowledged();
+    }
 
-    /** The number of our last REFUSED to the remote peer, whether or not it arrived; 0 for none. */
-    long lastReport();
+    public long lastReport() {
+        return progress.lastReport();
+    }
 
-    void setLastReport(long report);
+    public void setLastReport(long report) {
+        progress.setLastReport(report);
+    }
 
-    /** The remote peer's wall clock shows this time now. */
-    void clockShows(long wallMs);
-
-    /** The remote peer has refused these documents for their timestamps. */
-    void refusedAsMisdated(List<Message.Refusal> refusals);
+    public void refusedAsMisdated(List<Message.Refusal> refusals) {
+        misdated.onRefused(refusals);
+    }
 }

@@ -5,64 +5,91 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.peer.MisdatedDocuments;
+import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.peer.PeerRegistry;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.RoutingFields;
 import io.ibid.core.sync.peer.ScopedAccess;
+import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.wire.Message;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** What the directions of a session need of the database around it. Loop only. */
-public interface SyncHost {
+/**
+ * The parts of a database that all its sessions share. Loop only.
+ *
+ * @param snapshots see {@link #published}
+ * @param writers see {@link #writer}
+ * @param scratch the storage for staged units that do not fit in memory
+ * @param onStatusChanged see {@link #changed}
+ */
+public record SyncHost(
+        SyncConfig config,
+        Env env,
+        Ablation ablation,
+        Supplier<Published> snapshots,
+        Supplier<Writer> writers,
+        ScopedAccess access,
+        Subscriptions subscriptions,
+        RoutingFields routing,
+        TombstoneTtl tombstones,
+        PeerRegistry peers,
+        MisdatedDocuments misdated,
+        StoreIdRenewal storeIdRenewal,
+        Scratch scratch,
+        BackfillRegistry downloads,
+        Deliveries deliveries,
+        Supplies supplies,
+        Runnable onStatusChanged) {
 
-    SyncConfig config();
+    /** Opens a snapshot of the newest durable state, which the caller closes. */
+    public Published published() {
+        return snapshots.get();
+    }
 
-    Env env();
+    /** The queue for the write lock. The simulator may have wrapped it. */
+    public Writer writer() {
+        return writers.get();
+    }
 
-    Ablation ablation();
+    /** The progress of an admitted remote peer. */
+    public PeerProgress progress(RemotePeer remote) {
+        return peers.get(remote);
+    }
 
-    ScopedAccess access();
+    /** Schedules a refresh of the status rows. */
+    public void changed() {
+        onStatusChanged.run();
+    }
 
-    /** The newest durable state; the caller closes it. */
-    Published published();
+    /** Shows the error as the remote peer's {@code last_error}, unless the peer was never admitted. Does not end a session. */
+    public void blamed(RemotePeer remote, String error) {
+        PeerProgress known = peers.find(remote.peerKey());
+        if (known != null) {
+            known.setLastError(error);
+        }
+    }
 
-    Writer writer();
+    // TEMP
+    public List<SubscriptionQuery> wantedOf(RemotePeer remote) {
+        return subscriptions.wantedOf(remote);
+    }
 
-    /** How long tombstones are kept here. */
-    TombstoneTtl tombstones();
+    public void forked(String why) {
+        storeIdRenewal.request(why);
+    }
 
-    Scratch scratch();
+    public void refusedAsMisdated(List<Message.Refusal> refusals) {
+        misdated.onRefused(refusals);
+    }
 
-    /** What is known of downloads beyond this session. */
-    BackfillRegistry downloads();
+    public void acknowledged(RemotePeer remote, long commit, boolean isDelivered) {
+        progress(remote).acknowledge(remote, commit, isDelivered);
+    }
 
-    /** Where this store's changes have arrived. */
-    Deliveries deliveries();
-
-    /** What this database wants of a partner now. */
-    List<SubscriptionQuery> wantedOf(RemotePeer partner);
-
-    /** By which fields documents are selected, here and elsewhere. */
-    RoutingFields routing();
-
-    /** Something that the status rows show has changed. */
-    void changed();
-
-    /**
-     * The partner has everything up to this commit of ours.
-     *
-     * @param delivered whether it also has what it may have up to there, or will be asked about it when it resumes
-     */
-    void acknowledged(RemotePeer partner, long commit, boolean delivered);
-
-    /** What does not sync with the remote peer. */
-    SetAsideLedger setAside(RemotePeer partner);
-
-    /** Something went wrong with the partner that does not end the session; its row says so. */
-    void blamed(RemotePeer partner, String what);
-
-    /** What is known of supplying beyond this session. */
-    Supplies supplies();
-
-    /** Another history goes by the id of our store. */
-    void forked(String why);
+    public SetAsideLedger setAside(RemotePeer remote) {
+        return new SetAsideLedger(progress(remote), misdated);
+    }
 }

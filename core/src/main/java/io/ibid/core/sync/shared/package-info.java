@@ -1,8 +1,8 @@
 /**
- * What both directions of a session stand on.
+ * The state that outlives a session, or that its two directions share.
  *
- * <p>A direction talks through a {@link io.ibid.core.sync.shared.SessionContext} and reaches the database through a {@link
- * io.ibid.core.sync.shared.SyncHost}; {@code session} and the engine implement them.
+ * <p>A sender or receiver reaches its session through {@link io.ibid.core.sync.shared.SessionContext}, and everything else in the database
+ * through {@link io.ibid.core.sync.shared.SyncHost}.
  */
 @NullMarked
 package io.ibid.core.sync.shared;

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.wire;
 
+import java.util.Locale;
+
 /** Why a session ended, as an ERROR says it. The number on the wire is the place in this list, from 1. */
 public enum FaultCode {
     /** The partner broke the protocol. */
@@ -34,7 +36,7 @@ public enum FaultCode {
     private static final FaultCode[] CODES = values();
 
     /** Whether it will go on like this until somebody changes a setting, so that a log should say it. */
-    public boolean needsSomebody() {
+    public boolean needsUserAction() {
         return switch (this) {
             case VERSION, DATABASE, SELF, COPY, AUTH -> true;
             case PROTOCOL, DUPLICATE, DENIED, CAPACITY, LIMIT, CREDIT, NEED, BUSY, STOPPING -> false;
@@ -42,16 +44,16 @@ public enum FaultCode {
     }
 
     /** Likewise, and no login will help. */
-    public boolean isLasting() {
-        return needsSomebody() && this != AUTH;
+    public boolean isMisconfiguration() {
+        return needsUserAction() && this != AUTH;
     }
 
     /** Whether the partner's row shows it as its last error. */
-    public boolean isShown(boolean byPartner) {
+    public boolean isShownAsLastError(boolean isFromRemote) {
         return switch (this) {
             case DUPLICATE, STOPPING -> false;
             case BUSY -> true;
-            case VERSION, DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> byPartner;
+            case VERSION, DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> isFromRemote;
         };
     }
 
@@ -61,6 +63,11 @@ public enum FaultCode {
             case PROTOCOL, LIMIT, CREDIT, NEED -> true;
             case VERSION, DATABASE, SELF, DUPLICATE, COPY, AUTH, DENIED, CAPACITY, BUSY, STOPPING -> false;
         };
+    }
+
+    /** The name in docs/wire.md. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
     int number() {

@@ -66,13 +66,12 @@ public final class FrameWriter {
         return out.size();
     }
 
-    /** Whether there are no dictionaries. */
-    public boolean isForgotten() {
-        return words == null && lanes.isEmpty();
+    public boolean hasDictionaries() {
+        return words != null || !lanes.isEmpty();
     }
 
     /** Drops the dictionaries and what frames were written in, to save memory at both ends. Only between frames, and when no lane has bytes pending. */
-    public void forget() {
+    public void resetDictionaries() {
         if (out.size() > 0) {
             throw new AssertionError("the dictionaries cannot start empty inside a frame");
         }
@@ -90,7 +89,7 @@ public final class FrameWriter {
     /** The frame with everything added since the last one. */
     public byte[] take() {
         byte[] frame = out.toByteArray();
-        if (isForgotten()) {
+        if (!hasDictionaries()) {
             out = new ByteWriter(0); // a session at rest keeps no buffer for its PINGs
         } else {
             out.clear();
@@ -152,7 +151,7 @@ public final class FrameWriter {
     }
 
     /** Appends to a frame with HELLO what those shall know who are asked about the connection. Who asks nobody skips it. */
-    public void introduce(byte[] words) {
+    public void addIntroduction(byte[] words) {
         if (words.length > 0) {
             out.u8(MessageType.INTRODUCTION).blob(words);
         }

@@ -9,6 +9,12 @@ import java.util.List;
  * a receiver that has an older version which its query does select. Immutable.
  */
 public sealed interface Holding {
+
+    /** Whether the sender of the direction sends this step, rather than its receiver. */
+    default boolean isFromSender() {
+        return this instanceof Ask || this instanceof Listing;
+    }
+
     /** Supplier: there are so many documents in question, 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
     record Ask(int candidates) implements Holding {}
 

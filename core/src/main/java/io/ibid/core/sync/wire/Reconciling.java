@@ -13,6 +13,11 @@ public sealed interface Reconciling {
     /** Ranges and their items in one message. */
     int RANGES_MAX = 20_000;
 
+    /** Whether the sender of the direction sends this step, rather than its receiver. */
+    default boolean isFromSender() {
+        return this instanceof Equal || this instanceof Ranges || this instanceof Declined;
+    }
+
     /** Receiver: what it has comes to this; {@link Fingerprint#EMPTY}: send all there is. */
     record Open(Fingerprint fingerprint) implements Reconciling {}
 

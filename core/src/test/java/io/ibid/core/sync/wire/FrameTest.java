@@ -116,8 +116,8 @@ class FrameTest {
                             flush(writer, reader, each, 1 << 14, received);
                         }
                     }
-                    writer.forget();
-                    assertThat(writer.isForgotten()).isTrue();
+                    writer.resetDictionaries();
+                    assertThat(writer.hasDictionaries()).isFalse();
                 }
             }
             for (int lane = 0; lane < 3; lane++) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.env.PeerKey;
 import org.junit.jupiter.api.Test;
 
-class PenaltiesTest {
+class ViolationBackoffTest {
     private static final PeerKey RUDE = key(1);
 
     private final ViolationBackoff penalties = new ViolationBackoff();
@@ -23,24 +23,24 @@ class PenaltiesTest {
         long now = 0;
         for (long length = 1_000; length < 600_000; length *= 2) {
             penalties.add(RUDE, "what it did", now);
-            assertThat(penalties.leftMs(RUDE, now)).isEqualTo(length);
-            assertThat(penalties.leftMs(RUDE, now + length)).isZero();
+            assertThat(penalties.remainingMs(RUDE, now)).isEqualTo(length);
+            assertThat(penalties.remainingMs(RUDE, now + length)).isZero();
             now += length;
         }
         for (int i = 0; i < 5; i++) {
             penalties.add(RUDE, "what it did last", now);
-            assertThat(penalties.leftMs(RUDE, now)).isEqualTo(600_000);
+            assertThat(penalties.remainingMs(RUDE, now)).isEqualTo(600_000);
             now += 600_000;
         }
-        assertThat(penalties.reason(RUDE)).isEqualTo("what it did last");
+        assertThat(penalties.cause(RUDE)).isEqualTo("what it did last");
     }
 
     @Test
-    void an_hour_without_makes_it_forgotten() {
+    void an_hour_without_a_violation_resets_the_penalty() {
         penalties.add(RUDE, "once", 0);
         penalties.add(RUDE, "twice", 2_000);
         penalties.add(RUDE, "much later", 4_000 + 3_600_001);
-        assertThat(penalties.leftMs(RUDE, 4_000 + 3_600_001)).isEqualTo(1_000);
+        assertThat(penalties.remainingMs(RUDE, 4_000 + 3_600_001)).isEqualTo(1_000);
     }
 
     @Test
@@ -48,8 +48,8 @@ class PenaltiesTest {
         for (int i = 0; i < 2_000; i++) {
             penalties.add(key(i + 2), "a crowd", 0);
         }
-        assertThat(penalties.leftMs(key(2), 0)).isEqualTo(1_000);
-        assertThat(penalties.leftMs(key(1_999), 0)).isZero();
-        assertThat(penalties.leftMs(RUDE, 0)).isZero();
+        assertThat(penalties.remainingMs(key(2), 0)).isEqualTo(1_000);
+        assertThat(penalties.remainingMs(key(1_999), 0)).isZero();
+        assertThat(penalties.remainingMs(RUDE, 0)).isZero();
     }
 }

@@ -1,4 +1,4 @@
-package io.ibid.core.sync;
+package io.ibid.core.sync.status;
 
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -21,23 +21,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code system:sync_subscriptions}: what this database wants of its partners, whoever asked for it. Operators ask with INSERT and stop
- * with DELETE, while it runs. What the application around the database has asked for stays until the application cancels it. Any thread.
+ * {@code system:sync_subscriptions}: all subscriptions of this database. Operators can add their own with INSERT and remove those with
+ * DELETE. The application's subscriptions stay until the application cancels them. Any thread.
  */
-final class StatedSubscriptions implements SystemCollection {
+final class SubscriptionsCollection implements SystemCollection {
     private final Subscriptions subscriptions;
-    private final PeerRegistry partners;
+    private final SyncStatus status;
     private final Timers timers;
     private final Supplier<StatementOptions> options;
-    /** By the ids of their rows. */
-    private final ConcurrentSkipListMap<String, SubscriptionQuery> stated = new ConcurrentSkipListMap<>();
-    /** Rows that were deleted and that the loop has not heard of yet. */
-    private final ConcurrentSkipListSet<String> leaving = new ConcurrentSkipListSet<>();
 
-    StatedSubscriptions(
-            Subscriptions subscriptions, PeerRegistry partners, Timers timers, Supplier<StatementOptions> options) {
+    /** The operators' subscriptions, by row id. */
+    private final ConcurrentSkipListMap<String, SubscriptionQuery> inserted = new ConcurrentSkipListMap<>();
+
+    /** The ids of deleted rows that the status snapshot may still contain. */
+    private final ConcurrentSkipListSet<String> deleted = new ConcurrentSkipListSet<>();
+
+    SubscriptionsCollection(
+            Subscriptions subscriptions, SyncStatus status, Timers timers, Supplier<StatementOptions> options) {
         this.subscriptions = subscriptions;
-        this.partners = partners;
+        this.status = status;
         this.timers = timers;
         this.options = options;
     }
@@ -47,20 +49,20 @@ final class StatedSubscriptions implements SystemCollection {
         return "sync_subscriptions";
     }
 
-    /** Whoever has added or deleted a row sees that at once, although the loop hears of it a little later. */
+    /** Reflects an INSERT or DELETE at once, although the loop applies it a little later. */
     @Override
     public List<Value.Struct> rows() {
         List<Value.Struct> rows = new ArrayList<>();
-        SortedSet<String> shown = new TreeSet<>();
-        for (Value.Struct row : partners.subscriptionRows()) {
-            String id = row.get("_id") instanceof Value.Text text ? text.value() : "";
-            if (!leaving.contains(id)) {
-                shown.add(id);
-                rows.add(row);
+        SortedSet<String> listed = new TreeSet<>();
+        for (SubscriptionStatus subscription : status.subscriptions()) {
+            String id = subscription.query().name();
+            if (!deleted.contains(id)) {
+                listed.add(id);
+                rows.add(subscription.row());
             }
         }
-        stated.forEach((id, query) -> {
-            if (!shown.contains(id)) {
+        inserted.forEach((id, query) -> {
+            if (!listed.contains(id)) {
                 rows.add(new SubscriptionStatus(query, List.of(), false).row());
             }
         });
@@ -69,55 +71,50 @@ final class StatedSubscriptions implements SystemCollection {
 
     @Override
     public @Nullable DocumentId insert(Value.Struct row, Target.Conflict policy) {
-        SubscriptionQuery query = query(row);
+        SubscriptionQuery query = parse(row);
         String id = query.name();
         if (!row.get("_id").equals(Value.MISSING) && !row.get("_id").equals(Value.of(id))) {
-            throw refused("the _id of a subscription is made of its query and args, leave it out");
+            throw invalid("its _id is derived from query and args; leave it out");
         }
         subscriptions.quota().acquire(query);
-        if (stated.putIfAbsent(id, query) != null) {
+        if (inserted.putIfAbsent(id, query) != null) {
             subscriptions.quota().release(query);
             if (policy == Target.Conflict.FAIL) {
-                throw refused(
+                throw new IbidException(
+                        ErrorCode.QUERY_EVALUATION,
                         "Identifier conflict on document " + Json.write(Value.of(id)) + ": using FAIL conflict policy");
             }
             return null;
         }
-        leaving.remove(id);
-        onLoop(() -> subscriptions.add(query));
+        deleted.remove(id);
+        applyOnLoop(() -> subscriptions.add(query));
         return DocumentId.of(Value.of(id));
     }
 
-    private SubscriptionQuery query(Value.Struct row) {
+    private SubscriptionQuery parse(Value.Struct row) {
         for (int i = 0; i < row.size(); i++) {
             String field = row.name(i);
             if (!List.of("_id", "query", "args").contains(field)) {
-                throw refused("a subscription has a query and args, and no " + field);
+                throw invalid("unknown field " + field + "; the fields are query and args");
             }
         }
         if (!(row.get("query") instanceof Value.Text(String text))) {
-            throw refused("a subscription needs its query as a text, such as 'SELECT * FROM cars'");
+            throw invalid("query must be a string, such as 'SELECT * FROM cars'");
         }
         Value given = row.get("args");
-        if (given instanceof Value.Missing || given.equals(Value.NULL)) {
-            return checked(text, Value.Struct.EMPTY);
+        boolean isAbsent = given instanceof Value.Missing || given.equals(Value.NULL);
+        if (!((isAbsent ? Value.Struct.EMPTY : given) instanceof Value.Struct arguments)) {
+            throw invalid("args must be an object");
         }
-        if (given instanceof Value.Struct arguments) {
-            return checked(text, arguments);
-        }
-        throw refused("the args of a subscription are an object");
-    }
-
-    private SubscriptionQuery checked(String text, Value.Struct arguments) {
         SubscriptionQuery query = SubscriptionQuery.prepare(text, options.get(), arguments);
         if (query.isSystem()) {
-            throw refused("system: collections are not synced");
+            throw invalid("system: collections are not synced");
         }
         return query;
     }
 
-    private static IbidException refused(String text) {
-        return new IbidException(ErrorCode.QUERY_EVALUATION, text);
+    private static IbidException invalid(String cause) {
+        return new IbidException(ErrorCode.QUERY_EVALUATION, "Cannot insert the subscription: " + cause);
     }
 
     @Override
@@ -125,21 +122,21 @@ final class StatedSubscriptions implements SystemCollection {
         if (!(id.value() instanceof Value.Text(String name))) {
             return false;
         }
-        SubscriptionQuery query = stated.remove(name);
+        SubscriptionQuery query = inserted.remove(name);
         if (query == null) {
             return false;
         }
-        leaving.add(name);
-        onLoop(() -> subscriptions.remove(query));
+        deleted.add(name);
+        applyOnLoop(() -> subscriptions.remove(query));
         subscriptions.quota().release(query);
-        timers.after(0, () -> leaving.remove(name));
+        timers.after(0, () -> deleted.remove(name));
         return true;
     }
 
-    private void onLoop(Runnable change) {
+    private void applyOnLoop(Runnable change) {
         timers.after(0, () -> {
             change.run();
-            partners.show();
+            status.refresh();
         });
     }
 }

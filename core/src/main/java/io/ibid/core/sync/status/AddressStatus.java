@@ -1,4 +1,4 @@
-package io.ibid.core.sync;
+package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
  * @param isConnected whether a session runs over this address
  * @param lastError why the last attempt to connect failed; empty after a success
  */
-record AddressStatus(String address, @Nullable PeerKey peer, boolean isConnected, String lastError) {
+public record AddressStatus(String address, @Nullable PeerKey peer, boolean isConnected, String lastError) {
 
     /**
      * Adds the addresses to the rows of the remote peers. An address shares the row of the peer that answered there. It gets a row of its own
      * when no peer has, or when another address leads to the same peer.
      */
     static List<Value.Struct> merge(List<Value.Struct> peerRows, List<AddressStatus> addresses) {
-        List<AddressStatus> left = new ArrayList<>(addresses);
-        left.sort(Comparator.comparing(status -> !status.isConnected()));
+        List<AddressStatus> unmatched = new ArrayList<>(addresses);
+        unmatched.sort(Comparator.comparing(status -> !status.isConnected()));
         List<Value.Struct> rows = new ArrayList<>();
         for (Value.Struct row : peerRows) {
-            AddressStatus shared = left.stream()
+            AddressStatus shared = unmatched.stream()
                     .filter(status -> status.leadsTo(row))
                     .findFirst()
                     .orElse(null);
-            left.remove(shared);
+            unmatched.remove(shared);
             rows.add(shared == null ? row : shared.addTo(row));
         }
-        left.forEach(status -> rows.add(status.ownRow()));
+        unmatched.forEach(status -> rows.add(status.ownRow()));
         return rows;
     }
 

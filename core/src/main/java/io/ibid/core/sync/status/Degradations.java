@@ -1,56 +1,28 @@
-package io.ibid.core.sync;
+package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.peer.SetAside;
+import io.ibid.core.sync.peer.SetAsideIndex;
 import io.ibid.core.sync.peer.SetAsideList;
-import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** {@code system:sync_degradations}: the documents that do not sync, by remote peer. Changed on the loop, read by any thread. */
-public final class Degradations implements SystemCollection {
+/** {@code system:sync_degradations}: the documents that do not sync, by remote peer. Any thread. */
+final class Degradations implements SystemCollection {
     private static final String UNLISTED = "tooManyToList";
     private static final String UNLISTED_DETAIL =
             "more documents may not sync than are listed; they are retried as the listed ones are resolved, and at each reconnect";
 
     private final PeerKey self;
-    private volatile SortedMap<PeerKey, SetAside> byPeer = Collections.emptySortedMap();
+    private final SetAsideIndex index;
 
-    Degradations(PeerKey self) {
+    Degradations(PeerKey self, SetAsideIndex index) {
         this.self = self;
-    }
-
-    /** Only remote peers with which something does not sync. */
-    SortedMap<PeerKey, SetAside> byPeer() {
-        return byPeer;
-    }
-
-    void put(PeerKey peer, SetAside setAside) {
-        boolean isEmpty = setAside.outgoing().isEmpty() && setAside.incoming().isEmpty();
-        if (!isEmpty || byPeer.containsKey(peer)) {
-            SortedMap<PeerKey, SetAside> next = new TreeMap<>(byPeer);
-            next.compute(peer, (key, before) -> isEmpty ? null : setAside);
-            byPeer = Collections.unmodifiableSortedMap(next);
-        }
-    }
-
-    /** Whether some remote peer has refused the document only for its timestamp, and will accept it later. */
-    boolean isAwaited(DocumentKey key) {
-        for (SetAside setAside : byPeer.values()) {
-            SetAsideList.Entry entry = setAside.outgoing().documents().get(key);
-            if (entry != null && entry.reason() == SetAsideReason.CLOCK) {
-                return true;
-            }
-        }
-        return false;
+        this.index = index;
     }
 
     @Override
@@ -61,11 +33,10 @@ public final class Degradations implements SystemCollection {
     @Override
     public List<Value.Struct> rows() {
         List<Value.Struct> rows = new ArrayList<>();
-        byPeer.forEach((peer, setAside) -> {
+        index.byPeer().forEach((peer, setAside) -> {
             addRows(rows, setAside.outgoing(), true, peer);
             addRows(rows, setAside.incoming(), false, peer);
         });
-
         return rows;
     }
 

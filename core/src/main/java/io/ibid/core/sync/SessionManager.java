@@ -1,0 +1,287 @@
+package io.ibid.core.sync;
+
+import io.ibid.core.env.Link;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.session.SessionHost;
+import io.ibid.core.sync.session.SideChannel;
+import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.status.AddressStatus;
+import io.ibid.core.sync.status.SyncStatus;
+import io.ibid.core.sync.wire.FaultCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Owns the sessions of one database and the dialers that create them. It follows each session from its connection to its end, and reports
+ * each step to the session's {@link Dialer} and to the remote peer's {@link PeerProgress}. Loop only.
+ */
+final class SessionManager implements SessionHost, SyncStatus.Connections {
+    private static final Logger log = Logs.of(SessionManager.class);
+
+    private static final long UNREADABLE_RETRY_MS = 10_000;
+
+    private final SyncHost host;
+    private final Admission admission;
+    private final DisconnectLog disconnectLog = new DisconnectLog();
+    private final List<SideChannel> sideChannels = new ArrayList<>();
+
+    /** Every session whose link has not closed yet, oldest first. */
+    private final List<Session> sessions = new ArrayList<>();
+
+    /** One for each configured address. All are idle while sync is stopped. */
+    private final SortedMap<String, Dialer> dialers = new TreeMap<>();
+
+    private Interceptor interceptor = Interceptor.NONE;
+    private long retryIntervalMs;
+    private boolean isRunning;
+
+    SessionManager(SyncHost host) {
+        this.host = host;
+        this.admission = new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal());
+    }
+
+    void addSideChannel(SideChannel channel) {
+        sideChannels.add(channel);
+    }
+
+    @Override
+    public List<SideChannel> sideChannels() {
+        return sideChannels;
+    }
+
+    void setInterceptor(Interceptor interceptor) {
+        this.interceptor = interceptor;
+    }
+
+    @Override
+    public Interceptor interceptor() {
+        return interceptor;
+    }
+
+    void setRetryIntervalMs(long intervalMs) {
+        retryIntervalMs = intervalMs;
+    }
+
+    // ---- starting and stopping
+
+    void start() {
+        if (!isRunning) {
+            isRunning = true;
+            dialers.values().forEach(Dialer::dial);
+            host.changed();
+        }
+    }
+
+    void stop() {
+        if (isRunning) {
+            isRunning = false;
+            all().forEach(session -> session.fail(FaultCode.STOPPING, "the peer is stopping"));
+            for (Dialer dialer : List.copyOf(dialers.values())) {
+                // Replaced first, because a stopped dialer must not hear that its session has closed.
+                dialers.put(dialer.address(), newDialer(dialer.address()));
+                dialer.stop("the peer is stopping");
+            }
+            host.peers().save();
+            host.changed();
+        }
+    }
+
+    void addAddress(String address) {
+        if (!dialers.containsKey(address)) {
+            Dialer dialer = newDialer(address);
+            dialers.put(address, dialer);
+            if (isRunning) {
+                dialer.dial();
+                host.changed();
+            }
+        }
+    }
+
+    void removeAddress(String address) {
+        Dialer dialer = dialers.remove(address);
+        if (dialer != null) {
+            dialer.stop("no longer wanted");
+            host.changed();
+        }
+    }
+
+    private Dialer newDialer(String address) {
+        ReconnectBackoff backoff = new ReconnectBackoff(host.env(), () -> retryIntervalMs);
+        return new Dialer(host.env(), address, backoff, this::newSession, host::changed);
+    }
+
+    Session accept(Link link) {
+        Session session = newSession(link);
+        if (!isRunning) {
+            session.fail(FaultCode.STOPPING, "sync is stopped at this peer");
+        }
+        return session;
+    }
+
+    private Session newSession(Link link) {
+        Session session = new Session(host, this, link);
+        sessions.add(session);
+        return session;
+    }
+
+    // ---- the life of a session
+
+    @Override
+    public void onHello(Session session, RemotePeer remote, byte[] remoteNonce) {
+        admission.check(session, remote.peerKey(), remoteNonce, all());
+        if (session.isEnded()) {
+            return;
+        }
+        disconnectLog.reset(session);
+        Dialer dialer = dialerOf(session);
+        if (dialer != null) {
+            dialer.onHello(remote.peerKey());
+        }
+        PeerProgress known = host.peers().find(remote.peerKey());
+        StoreId formerStore = known == null ? null : known.storeId();
+        host.peers().register(remote);
+        discardBackfillsIfReplaced(remote.peerKey(), formerStore);
+        host.deliveries().met(remote);
+        host.tombstones().onConnected(remote);
+    }
+
+    @Override
+    public void onError(Session session, FaultCode code, String text, boolean isFromRemote) {
+        Dialer dialer = dialerOf(session);
+        boolean isRoutine = code == FaultCode.DUPLICATE || code == FaultCode.STOPPING;
+        if (dialer != null && !session.wasEstablished() && !isRoutine) {
+            dialer.reportFailure(
+                    (isFromRemote ? "the remote peer rejected the connection: " : "the handshake failed: ") + text);
+        } else {
+            disconnectLog.log(session, code, text, isFromRemote);
+        }
+        if (code.isShownAsLastError(isFromRemote)) {
+            setLastError(session, text);
+        }
+    }
+
+    @Override
+    public void onViolation(Session session, String cause) {
+        log.warn("Disconnected {}, which broke the protocol: {}", session.name(), cause);
+        RemotePeer remote = session.remote();
+        if (remote != null) {
+            admission.penalize(remote.peerKey(), cause);
+        }
+        setLastError(session, cause);
+    }
+
+    /** Damaged data ends only the sessions that need it. */
+    @Override
+    public void onStoreFailure(Session session, IbidException cause) {
+        if (cause.code() != ErrorCode.STORE_CORRUPT && cause.code() != ErrorCode.STORE_BACKEND) {
+            throw cause;
+        }
+        log.error("Remote peer {} cannot be served: {}", session.name(), cause.getMessage());
+        session.fail(FaultCode.BUSY, "this peer cannot read its own store", UNREADABLE_RETRY_MS);
+    }
+
+    @Override
+    public void onLinkBroken(Session session, String reason) {
+        if (isRunning) {
+            setLastError(session, reason);
+        }
+    }
+
+    @Override
+    public void onClosed(Session session, String reason) {
+        sessions.remove(session);
+        host.changed();
+        if (session.wasOpened()) {
+            recordProgress(session);
+        }
+        RemotePeer remote = session.remote();
+        Dialer dialer = dialerOf(session);
+        if (remote != null) {
+            dialers.values().forEach(any -> any.onPeerDisconnected(remote.peerKey()));
+        }
+        if (dialer != null) {
+            dialer.onClosed(session, reason, sessions);
+        }
+        if (remote != null) {
+            discardBackfillsIfReplaced(remote.peerKey(), remote.storeId());
+        }
+    }
+
+    private static void recordProgress(Session closed) {
+        List<PeerProgress.LanePosition> lanes = closed.sender().places().stream()
+                .map(lane -> new PeerProgress.LanePosition(lane.collections(), lane.commit()))
+                .toList();
+        closed.progress()
+                .onSessionClosed(closed.link(), lanes, closed.receiver().lastContentWallMs());
+    }
+
+    private void setLastError(Session session, String error) {
+        RemotePeer remote = session.remote();
+        if (remote != null) {
+            host.blamed(remote, error);
+        }
+    }
+
+    /** A restored peer has a new store id, so a backfill from its former store can never resume. */
+    private void discardBackfillsIfReplaced(PeerKey peer, @Nullable StoreId store) {
+        PeerProgress known = host.peers().find(peer);
+        if (store != null && (known == null || !store.equals(known.storeId()))) {
+            host.downloads().broken().take(store).forEach(host.downloads().broken()::discard);
+        }
+    }
+
+    /** Returns null if the remote peer dialed, or if the address was removed or sync was stopped since. */
+    private @Nullable Dialer dialerOf(Session session) {
+        return dialers.values().stream()
+                .filter(dialer -> dialer.owns(session))
+                .findFirst()
+                .orElse(null);
+    }
+
+    // ---- all sessions
+
+    /** Returns a copy, because an event may close any session. */
+    @Override
+    public List<Session> all() {
+        return List.copyOf(sessions);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public List<AddressStatus> addresses() {
+        return isRunning ? dialers.values().stream().map(Dialer::status).toList() : List.of();
+    }
+
+    /** Returns the smallest {@link Sender#deliveredUpTo} of all sessions, or {@link Long#MAX_VALUE} if there is none. */
+    long deliveredUpTo() {
+        return sessions.stream()
+                .filter(Session::wasOpened)
+                .mapToLong(session -> session.sender().deliveredUpTo())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Keeps the remote peers of idle sessions from expiring. */
+    void markPeersSeen() {
+        sessions.stream()
+                .filter(Session::wasOpened)
+                .forEach(session -> session.progress().markSeen());
+    }
+}

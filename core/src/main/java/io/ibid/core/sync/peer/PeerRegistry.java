@@ -1,0 +1,253 @@
+package io.ibid.core.sync.peer;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Token;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
+public final class PeerRegistry {
+    private static final long SET_ASIDE_SAVE_DELAY_MS = 500;
+
+    private final Env env;
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final TokenCache tokens;
+    private final Runnable onStatusChanged;
+    private final CoalescingTimer setAsideSave;
+    private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
+    private final SetAsideIndex setAside = new SetAsideIndex();
+
+    /** Whether a server has expired. Never reset, because tombstones could then be purged that no server has received. */
+    private boolean hadServer;
+
+    private boolean isSaveScheduled;
+
+    /** @param opened the store as it was opened */
+    public PeerRegistry(
+            Env env,
+            Supplier<Published> published,
+            Published opened,
+            Writer writer,
+            TokenCache tokens,
+            Runnable onStatusChanged) {
+        this.env = env;
+        this.published = published;
+        this.writer = writer;
+        this.tokens = tokens;
+        this.onStatusChanged = onStatusChanged;
+        this.setAsideSave = new CoalescingTimer(env.timers(), this::save);
+        for (Acknowledgement row : opened.acknowledgements()) {
+            if (row.isFormerServer()) {
+                hadServer = true;
+            } else {
+                PeerProgress peer = PeerProgress.load(this, row, opened);
+                byKey.put(peer.key(), peer);
+                setAside.put(peer.key(), peer.setAside());
+            }
+        }
+    }
+
+    /** Adds or updates a peer whose session was admitted. */
+    public void register(RemotePeer remote) {
+        byKey.computeIfAbsent(remote.peerKey(), key -> newProgress(remote)).onHello(remote);
+    }
+
+    private PeerProgress newProgress(RemotePeer remote) {
+        try (Published now = published.get()) {
+            return new PeerProgress(this, remote.peerKey(), remote.storeId(), now);
+        }
+    }
+
+    public @Nullable PeerProgress find(PeerKey peer) {
+        return byKey.get(peer);
+    }
+
+    /** The peer must be registered. */
+    public PeerProgress get(RemotePeer remote) {
+        PeerProgress peer = byKey.get(remote.peerKey());
+        if (peer == null) {
+            throw new AssertionError("remote peer " + remote.peerKey() + " is not registered");
+        }
+        return peer;
+    }
+
+    /** In the order of their keys. */
+    public Collection<PeerProgress> all() {
+        return Collections.unmodifiableCollection(byKey.values());
+    }
+
+    /** Any thread. */
+    public SetAsideIndex setAside() {
+        return setAside;
+    }
+
+    /** A commit may have evicted set-aside documents, or brought refused ones. */
+    public void onCommit(Commit commit) {
+        if (commit.evicts() || commit.origin() != null) {
+            forEachWithSetAside(peer -> peer.setSetAside(peer.setAside().after(commit, peer.storeId())));
+        }
+    }
+
+    /** These tombstones were purged, which makes no commit. */
+    public void onPurged(List<DocumentKey> tombstones) {
+        forEachWithSetAside(peer -> peer.setSetAside(
+                peer.setAside().withOutgoing(peer.setAside().outgoing().without(tombstones))));
+    }
+
+    private void forEachWithSetAside(Consumer<PeerProgress> action) {
+        setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byKey.get(key))));
+    }
+
+    // ---- questions about all peers
+
+    /** The commit up to which some server has confirmed to this process all that goes to servers; 0 for none. */
+    public long serverHas() {
+        return byKey.values().stream()
+                .filter(PeerProgress::isServer)
+                .mapToLong(PeerProgress::deliveredUpTo)
+                .max()
+                .orElse(0);
+    }
+
+    /** @param deliveredUpTo the commit up to which all sessions have delivered everything */
+    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes, Ablation ablation) {
+        boolean hasServer = hadServer || byKey.values().stream().anyMatch(PeerProgress::isServer);
+        return new PurgeHorizon(
+                deliveredUpTo, hasServer ? serverHas() : PurgeHorizon.NO_SERVER, setAside, scopes, ablation);
+    }
+
+    /** Whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
+    public boolean doubtsClock() {
+        long latestRemoteMs = byKey.values().stream()
+                .mapToLong(peer -> peer.setAside().clockMs())
+                .max()
+                .orElse(0);
+        return latestRemoteMs > 0
+                && StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.isExceededBy(
+                        env.clock().wallMs() - latestRemoteMs);
+    }
+
+    // ---- expiry
+
+    /** Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two reconcile. */
+    public void expire(long retentionMs) {
+        long nowMs = env.clock().wallMs();
+        long cutoffMs = nowMs - retentionMs;
+        List<SidePut> puts = new ArrayList<>();
+        for (PeerProgress peer : List.copyOf(byKey.values())) {
+            if (peer.checkExpired(cutoffMs, nowMs)) {
+                byKey.remove(peer.key());
+                setAside.put(peer.key(), SetAside.NONE);
+                puts.add(Acknowledgement.removal(peer.key().bytes()));
+                puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
+                if (peer.isServer()) {
+                    hadServer = true;
+                    puts.add(Acknowledgement.formerServer().put());
+                }
+            }
+        }
+        expireTokens(cutoffMs, puts);
+        write(puts);
+        save();
+        onStatusChanged();
+    }
+
+    /** Drops old tokens of stores that no known peer has, which includes the former stores of restored peers. */
+    private void expireTokens(long cutoffMs, List<SidePut> puts) {
+        SortedSet<StoreId> knownStores = new TreeSet<>();
+        byKey.values().forEach(peer -> knownStores.add(peer.storeId()));
+        try (Published now = published.get()) {
+            now.tokens().forEach((store, token) -> {
+                if (!knownStores.contains(store) && lastAntiEntropyMs(token) <= cutoffMs) {
+                    tokens.remove(store);
+                    puts.add(SidePut.token(store, null));
+                }
+            });
+        }
+    }
+
+    /** Anti-entropy runs daily while a sender is connected, so its time tells a token's age. */
+    private static long lastAntiEntropyMs(Token token) {
+        try {
+            return ResumeToken.decode(token.bytes()).comparedMs();
+        } catch (MalformedException unreadable) {
+            return 0; // useless, so it expires
+        }
+    }
+
+    // ---- saving
+
+    /** Queues the write of all progress that has changed. */
+    public void save() {
+        isSaveScheduled = false;
+        write(byKey.values().stream()
+                .map(PeerProgress::takeDirtyRow)
+                .filter(Objects::nonNull)
+                .map(Acknowledgement::put)
+                .toList());
+    }
+
+    private void write(List<SidePut> puts) {
+        if (!puts.isEmpty()) {
+            writer.submit(head -> head.beside(puts), ignored -> {});
+        }
+    }
+
+    // ---- for PeerProgress
+
+    void onProgressChanged() {
+        if (!isSaveScheduled) {
+            isSaveScheduled = true;
+            env.timers().after(SyncThreshold.PEER_STATE_SAVE_MS.startTimer(), () -> {
+                SyncThreshold.PEER_STATE_SAVE_MS.expired();
+                save();
+            });
+        }
+        onStatusChanged();
+    }
+
+    void onSetAsideChanged(PeerProgress peer) {
+        setAside.update(peer.key(), peer.setAside());
+        setAsideSave.schedule(SET_ASIDE_SAVE_DELAY_MS);
+        onStatusChanged();
+    }
+
+    void onStatusChanged() {
+        onStatusChanged.run();
+    }
+
+    Clock clock() {
+        return env.clock();
+    }
+
+    TokenCache tokens() {
+        return tokens;
+    }
+}

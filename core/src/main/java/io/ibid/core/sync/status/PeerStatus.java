@@ -1,0 +1,160 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.send.BacklogEstimate;
+import io.ibid.core.sync.send.SenderStatistics;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One remote peer at one moment, for {@code system:sync_peers} and {@code system:data_sync_info}. Its backlog is counted only when a row is
+ * read, so a peer that is far behind costs nothing until then. Immutable.
+ *
+ * @param lastReceivedMs the wall time at which the last unit with content was applied; 0 for never
+ * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are unknown
+ * @param session null if no session is open
+ */
+record PeerStatus(
+        PeerKey key,
+        StoreId storeId,
+        boolean isServer,
+        String status,
+        long syncedUpTo,
+        long lastReceivedMs,
+        long sentBytes,
+        long receivedBytes,
+        String lastError,
+        List<BacklogEstimate.Place> lanes,
+        @Nullable SessionCounters session) {
+
+    /**
+     * @param causalGaps the documents that arrived after a change that depends on them
+     * @param refused the remote peer's changes that were refused, by reason
+     */
+    record SessionCounters(
+            String transport,
+            String address,
+            BacklogEstimate unacknowledged,
+            long causalGaps,
+            Value.Struct refused,
+            long withheldByScope,
+            long withheldByPermission,
+            long withheldBySubscription) {
+
+        private static final Value.Struct NOTHING_REFUSED = countByReason(new Refusals());
+
+        static SessionCounters of(Session session) {
+            SenderStatistics sent = session.sender().tally();
+            Refusals refusals = session.receiver().refusals();
+            return new SessionCounters(
+                    session.link().transport(),
+                    session.link().remoteAddress(),
+                    new BacklogEstimate(sent.unacknowledgedDocuments(), sent.unacknowledgedBytes()),
+                    session.receiver().causalGaps(),
+                    refusals.isEmpty() ? NOTHING_REFUSED : countByReason(refusals),
+                    sent.withheldByScope(),
+                    sent.withheldByPermission(),
+                    sent.passedOver);
+        }
+
+        private static Value.Struct countByReason(Refusals refusals) {
+            Value.Struct.Builder counts = Value.Struct.builder();
+            for (Refusals.Reason reason : Refusals.Reason.values()) {
+                counts.put(reason.name().toLowerCase(Locale.ROOT), Value.of(refusals.count(reason)));
+            }
+            return counts.build();
+        }
+    }
+
+    /** @param session the peer's open session, if it has one */
+    static PeerStatus of(PeerProgress peer, @Nullable Session session, boolean isSyncRunning) {
+        return new PeerStatus(
+                peer.key(),
+                peer.storeId(),
+                peer.isServer(),
+                session != null ? "Connected" : isSyncRunning ? "Not Connected" : "Disabled",
+                peer.syncedUpTo(),
+                Math.max(
+                        peer.lastReceivedMs(),
+                        session == null ? 0 : session.receiver().lastContentWallMs()),
+                peer.sentBytes() + (session == null ? 0 : session.link().sentBytes()),
+                peer.receivedBytes() + (session == null ? 0 : session.link().receivedBytes()),
+                peer.lastError(),
+                session == null ? resumePositions(peer) : session.sender().places(),
+                session == null ? null : SessionCounters.of(session));
+    }
+
+    private static List<BacklogEstimate.Place> resumePositions(PeerProgress peer) {
+        return peer.resumePositions().stream()
+                .map(lane -> new BacklogEstimate.Place(lane.collections(), lane.commit(), null))
+                .toList();
+    }
+
+    Value.Struct dataSyncInfoRow(boolean inMilliseconds) {
+        Value.Struct.Builder documents = Value.Struct.builder()
+                .put("sync_session_status", Value.of(status))
+                .put("synced_up_to_local_commit_id", Value.of(syncedUpTo));
+        if (lastReceivedMs > 0) {
+            documents.put(
+                    "last_update_received_time", Value.of(inMilliseconds ? lastReceivedMs : lastReceivedMs / 1_000));
+        }
+        return Value.Struct.builder()
+                .put("_id", Value.of(key.toString()))
+                .put("is_ditto_server", Value.of(isServer))
+                .put("documents", documents.build())
+                .build();
+    }
+
+    /** The row of {@code system:sync_peers}. */
+    Value.Struct row(Published now) {
+        Value.Struct.Builder row = Value.Struct.builder()
+                .put("_id", Value.of(key.toString()))
+                .put("store_id", Value.of(storeId.toString()))
+                .put("role", Value.of(isServer ? "server" : "peer"))
+                .put("status", Value.of(status))
+                .put("last_commit_acked", Value.of(syncedUpTo))
+                .put("lag", lag(now))
+                .put("sent", Value.of(sentBytes))
+                .put("received", Value.of(receivedBytes))
+                .put("last_error", lastError.isEmpty() ? Value.NULL : Value.of(lastError));
+        if (session != null) {
+            row.put("transport", Value.of(session.transport()))
+                    .put("address", Value.of(session.address()))
+                    .put("causal_gaps", Value.of(session.causalGaps()))
+                    .put("refused", session.refused())
+                    .put(
+                            "withheld",
+                            Value.Struct.builder()
+                                    .put("scope", Value.of(session.withheldByScope()))
+                                    .put("permission", Value.of(session.withheldByPermission()))
+                                    .put("subscription", Value.of(session.withheldBySubscription()))
+                                    .build());
+        }
+        return row.build();
+    }
+
+    private Value.Struct lag(Published now) {
+        Value.Struct.Builder lag =
+                Value.Struct.builder().put("commits", Value.of(Math.max(0, now.commitId() - syncedUpTo)));
+        BacklogEstimate unacknowledged = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
+        if (session != null || !lanes.isEmpty()) {
+            long documents = unacknowledged.documents();
+            long bytes = unacknowledged.bytes();
+            for (BacklogEstimate.Place lane : lanes) {
+                BacklogEstimate unsent = BacklogEstimate.beyond(now, lane, storeId, SyncThreshold.LAG_DOCUMENTS);
+                documents += unsent.documents();
+                bytes += unsent.bytes();
+            }
+            lag.put("documents", Value.of(documents)).put("bytes", Value.of(bytes));
+        }
+        return lag.build();
+    }
+}

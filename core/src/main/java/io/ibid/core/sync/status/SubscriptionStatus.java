@@ -1,0 +1,58 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.shared.ProgressiveSync;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * One row of {@code system:sync_subscriptions} at one moment. Immutable.
+ *
+ * @param isPartial whether a progressive initial sync of the query is still running
+ */
+record SubscriptionStatus(SubscriptionQuery query, List<Source> sources, boolean isPartial) {
+
+    /**
+     * A connected remote peer.
+     *
+     * @param commit its commit up to which the query is complete; negative during the backfill
+     */
+    record Source(PeerKey key, long commit) {
+        boolean isComplete() {
+            return commit >= 0;
+        }
+    }
+
+    static SubscriptionStatus of(
+            SubscriptionQuery query, SortedMap<PeerKey, Session> open, ProgressiveSync progressive) {
+        List<Source> sources = new ArrayList<>();
+        open.forEach(
+                (key, session) -> sources.add(new Source(key, session.receiver().completeUpTo(query))));
+        return new SubscriptionStatus(query, List.copyOf(sources), progressive.shows(QueryKey.of(query)));
+    }
+
+    Value.Struct row() {
+        Value.Struct.Builder links = Value.Struct.builder();
+        for (Source source : sources) {
+            links.put(
+                    source.key.toString(),
+                    Value.Struct.builder()
+                            .put("state", Value.of(source.isComplete() ? "complete" : "syncing"))
+                            .put("commit", Value.of(Math.max(source.commit, 0)))
+                            .build());
+        }
+        boolean isComplete = !isPartial && sources.stream().allMatch(Source::isComplete);
+        return Value.Struct.builder()
+                .put("_id", Value.of(query.name()))
+                .put("query", Value.of(query.canonicalText()))
+                .put("args", query.arguments())
+                .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete ? "complete" : "syncing"))
+                .put("links", links.build())
+                .build();
+    }
+}

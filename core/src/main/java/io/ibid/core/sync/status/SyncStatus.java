@@ -1,0 +1,150 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.value.Value;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Publishes the state of sync as system collections. A moment after something has changed, it copies the state of peers, sessions and
+ * dialers on the loop into an immutable snapshot. Any thread can read rows from that.
+ */
+public final class SyncStatus {
+    private static final long REFRESH_DELAY_MS = 50;
+
+    /** The connections of a database. Loop only. */
+    public interface Connections {
+        /** Whether sync is started. */
+        boolean isRunning();
+
+        List<Session> all();
+
+        /** The configured addresses; none while sync is stopped. */
+        List<AddressStatus> addresses();
+    }
+
+    private record Snapshot(
+            List<PeerStatus> peers,
+            List<AddressStatus> addresses,
+            List<SubscriptionStatus> subscriptions,
+            SortedMap<String, Long> causalGaps) {}
+
+    private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source) implements SystemCollection {
+        @Override
+        public List<Value.Struct> rows() {
+            return source.get();
+        }
+    }
+
+    private final SyncHost host;
+    private final Connections connections;
+    private final CoalescingTimer refreshTimer;
+    private final SubscriptionsCollection subscriptions;
+    private final Degradations degradations;
+    private volatile Snapshot snapshot = new Snapshot(List.of(), List.of(), List.of(), Collections.emptySortedMap());
+    private volatile boolean usesMilliseconds;
+
+    /** @param statements the options with which inserted subscriptions are parsed */
+    public SyncStatus(SyncHost host, Connections connections, Supplier<StatementOptions> statements) {
+        this.host = host;
+        this.connections = connections;
+        this.refreshTimer = new CoalescingTimer(host.env().timers(), this::refresh);
+        this.subscriptions = new SubscriptionsCollection(
+                host.subscriptions(), this, host.env().timers(), statements);
+        this.degradations =
+                new Degradations(host.config().peerKey(), host.peers().setAside());
+        refresh();
+    }
+
+    /** Loop only. Something that the rows show may have changed. */
+    public void scheduleRefresh() {
+        refreshTimer.schedule(REFRESH_DELAY_MS);
+    }
+
+    /** Loop only. */
+    void refresh() {
+        SortedMap<PeerKey, Session> open = new TreeMap<>();
+        connections.all().stream()
+                .filter(Session::isOpen)
+                .forEach(session -> open.put(session.progress().key(), session));
+        SortedMap<String, Long> gaps = new TreeMap<>();
+        for (Session session : open.values()) {
+            session.sender().tally().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+            session.receiver().refusals().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+        }
+        snapshot = new Snapshot(
+                host.peers().all().stream()
+                        .map(peer -> PeerStatus.of(peer, open.get(peer.key()), connections.isRunning()))
+                        .toList(),
+                connections.addresses(),
+                host.subscriptions().wanted().stream()
+                        .map(query -> SubscriptionStatus.of(
+                                query, open, host.downloads().preview()))
+                        .toList(),
+                Collections.unmodifiableSortedMap(gaps));
+    }
+
+    /** Sets the unit of the times in {@code system:data_sync_info}: milliseconds, or else seconds. */
+    public void useMilliseconds(boolean usesMilliseconds) {
+        this.usesMilliseconds = usesMilliseconds;
+    }
+
+    /** By collection, how many documents the open sessions have withheld from remote peers or refused from them. */
+    public SortedMap<String, Long> causalGaps() {
+        return snapshot.causalGaps();
+    }
+
+    public SystemCollection degradations() {
+        return degradations;
+    }
+
+    public List<SystemCollection> systemCollections() {
+        return List.of(
+                new ReadOnlyCollection("data_sync_info", this::dataSyncInfoRows),
+                new ReadOnlyCollection("sync_peers", this::peerRows),
+                subscriptions,
+                new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
+                degradations);
+    }
+
+    List<SubscriptionStatus> subscriptions() {
+        return snapshot.subscriptions();
+    }
+
+    private List<Value.Struct> dataSyncInfoRows() {
+        boolean inMilliseconds = usesMilliseconds;
+        return snapshot.peers().stream()
+                .map(peer -> peer.dataSyncInfoRow(inMilliseconds))
+                .toList();
+    }
+
+    private List<Value.Struct> peerRows() {
+        try (Published now = host.published()) {
+            Snapshot current = snapshot;
+            return AddressStatus.merge(
+                    current.peers().stream().map(peer -> peer.row(now)).toList(), current.addresses());
+        }
+    }
+
+    /** By collection, the evicted documents that are retained until a remote peer has their changes. */
+    private List<Value.Struct> unsyncedEvictionRows() {
+        try (Published now = host.published()) {
+            return now.retained().sizes().entrySet().stream()
+                    .map(collection -> Value.Struct.builder()
+                            .put("_id", Value.of(collection.getKey()))
+                            .put("documents", Value.of(collection.getValue().documents()))
+                            .put("bytes", Value.of(collection.getValue().bytes()))
+                            .build())
+                    .toList();
+        }
+    }
+}
