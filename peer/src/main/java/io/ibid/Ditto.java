@@ -250,7 +250,7 @@ public final class Ditto implements DittoResource {
             } catch (RuntimeException e) {
                 throw e;
             } catch (Exception e) {
-                throw new IllegalArgumentException("The transport configuration was not edited: " + e.getMessage(), e);
+                throw new IllegalArgumentException("Cannot update the transport configuration: " + e.getMessage(), e);
             }
         });
     }

@@ -59,7 +59,7 @@ public final class DittoAttachment implements Closeable {
             throw DittoException.of(
                     "store/attachment-not-found",
                     "The attachment " + getId() + " has " + content.length()
-                            + " bytes, more than an array holds; read its stream",
+                            + " bytes, too many for a byte array; use getInputStream()",
                     null);
         }
         try {
@@ -96,11 +96,14 @@ public final class DittoAttachment implements Closeable {
                 OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
             copy(in, out, file);
         } catch (FileAlreadyExistsException e) {
-            throw new DittoException.StoreException("io/already-exists", "There is a file " + file + " already", e);
+            throw new DittoException.StoreException(
+                    "io/already-exists", "Cannot copy the attachment: the file " + file + " already exists", e);
         } catch (NoSuchFileException e) {
-            throw DittoException.of("io/not-found", "There is no directory for " + file, e);
+            throw DittoException.of(
+                    "io/not-found", "Cannot copy the attachment: there is no parent directory for " + file, e);
         } catch (AccessDeniedException e) {
-            throw DittoException.of("io/permission-denied", "The file " + file + " may not be written", e);
+            throw DittoException.of(
+                    "io/permission-denied", "Cannot copy the attachment: no permission to write " + file, e);
         } catch (IOException e) {
             throw DittoException.of(
                     "io/operation-failed", "The attachment cannot be copied to " + file + ": " + e.getMessage(), e);

@@ -65,7 +65,7 @@ public final class DittoAttachmentToken {
     }
 
     private static DittoException invalid(Object token, @Nullable Throwable cause) {
-        return DittoException.of("store/attachment-token-invalid", token + " is no token of an attachment", cause);
+        return DittoException.of("store/attachment-token-invalid", token + " is not an attachment token", cause);
     }
 
     AttachmentId id() {

@@ -218,7 +218,7 @@ public final class DittoAuthenticator {
                     null,
                     DittoException.of(
                             ErrorCode.AUTHENTICATION_FAILED.text(),
-                            "The server " + server + " cannot be asked: " + e.getMessage(),
+                            "Cannot reach the server " + server + " to log in: " + e.getMessage(),
                             e));
         }
     }
@@ -248,7 +248,7 @@ public final class DittoAuthenticator {
         } catch (IbidException e) {
             throw DittoException.of(e);
         } catch (UnknownHostException e) {
-            SdkLog.LOG.debug("{} has no address now; its dialer reports that and retries", server);
+            SdkLog.LOG.debug("Cannot resolve {} now; its dialer will report that and retry", server);
         }
         return server.toString();
     }

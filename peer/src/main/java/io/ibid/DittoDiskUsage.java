@@ -55,11 +55,12 @@ public final class DittoDiskUsage {
                 try {
                     children.add(item(entry, path.isEmpty() ? name : path + "/" + name));
                 } catch (NoSuchFileException gone) {
-                    SdkLog.LOG.debug("{} has gone while the directory was listed", entry); // the store is at work
+                    SdkLog.LOG.debug(
+                            "{} was deleted while its directory was being listed", entry); // the store is at work
                 }
             }
         } catch (IOException e) {
-            SdkLog.LOG.warn("{} cannot be listed: {}", directory, e.getMessage());
+            SdkLog.LOG.warn("Cannot list {} to measure disk usage: {}", directory, e.getMessage());
         }
         long bytes =
                 children.stream().mapToLong(DittoDiskUsageItem::getSizeInBytes).sum();

@@ -87,7 +87,7 @@ public final class DittoLogger {
         try {
             return DittoULong.of(ROUTER.export(Path.of(path)));
         } catch (FileAlreadyExistsException e) {
-            throw new DittoException.IoException("io/already-exists", path + " exists already", e);
+            throw new DittoException.IoException("io/already-exists", path + " already exists", e);
         } catch (NoSuchFileException e) {
             throw new DittoException.IoException("io/not-found", "The folder of " + path + " does not exist", e);
         } catch (IOException e) {

@@ -119,7 +119,7 @@ public final class DittoPresence {
             converted = DittoJsonSerializable.of(object);
         } catch (IllegalArgumentException e) {
             throw new DittoException.PresenceException(
-                    "presence/metadata-invalid", "The peer metadata cannot be JSON: " + e.getMessage(), e);
+                    "presence/metadata-invalid", "The peer metadata cannot be converted to JSON: " + e.getMessage(), e);
         }
         setPeerMetadata(converted);
     }

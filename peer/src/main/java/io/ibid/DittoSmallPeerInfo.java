@@ -43,7 +43,7 @@ public final class DittoSmallPeerInfo {
             try {
                 return Metadata.parse(Files.readString(file), "small peer info");
             } catch (IOException | DittoException e) {
-                SdkLog.LOG.warn("{} cannot be read and begins empty: {}", file, e.getMessage());
+                SdkLog.LOG.warn("Cannot read {}; the small peer info metadata starts empty: {}", file, e.getMessage());
             }
         }
         return DittoJsonSerializable.of(Map.of());
@@ -93,7 +93,9 @@ public final class DittoSmallPeerInfo {
             set(DittoJsonSerializable.of(object));
         } catch (IllegalArgumentException e) {
             throw new DittoException.PresenceException(
-                    "presence/metadata-invalid", "The small peer info cannot be JSON: " + e.getMessage(), e);
+                    "presence/metadata-invalid",
+                    "The small peer info cannot be converted to JSON: " + e.getMessage(),
+                    e);
         }
     }
 

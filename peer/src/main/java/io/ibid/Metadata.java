@@ -28,9 +28,9 @@ final class Metadata {
                 return object;
             }
         } catch (DittoException e) {
-            throw invalid("The " + what + " is no JSON: " + e.getMessage(), e);
+            throw invalid("The " + what + " is not valid JSON: " + e.getMessage(), e);
         }
-        throw invalid("The " + what + " has to be a JSON object", null);
+        throw invalid("The " + what + " must be a JSON object", null);
     }
 
     private static DittoException invalid(String message, @Nullable Throwable cause) {

@@ -50,7 +50,7 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
         @Override
         public void request(long n) {
             if (n <= 0) {
-                fail(new IllegalArgumentException("a subscriber requests a positive number, not " + n));
+                fail(new IllegalArgumentException("Subscription.request needs a positive number, not " + n));
                 return;
             }
             Runnable signal = null;

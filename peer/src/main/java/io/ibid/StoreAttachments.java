@@ -35,7 +35,7 @@ final class StoreAttachments {
         try {
             return Path.of(Objects.requireNonNull(text, "path"));
         } catch (InvalidPathException e) {
-            throw DittoException.of("store/attachment-file-not-found", "\"" + text + "\" is no path of a file", e);
+            throw DittoException.of("store/attachment-file-not-found", "Invalid file path \"" + text + "\"", e);
         }
     }
 
@@ -48,7 +48,7 @@ final class StoreAttachments {
         try {
             in.close();
         } catch (IOException e) {
-            LOG.warn("The stream of the attachment {} does not close: {}", attachment.getId(), e.getMessage());
+            LOG.warn("Cannot close the stream of attachment {}: {}", attachment.getId(), e.getMessage());
         }
         return attachment;
     }
@@ -70,7 +70,7 @@ final class StoreAttachments {
             if (!(fields.value(i) instanceof Value.Text)) {
                 throw DittoException.of(
                         "validation/type-mismatch",
-                        "the metadata of an attachment are texts; \"" + fields.name(i) + "\" is none",
+                        "Attachment metadata values must be strings, but \"" + fields.name(i) + "\" is not",
                         null);
             }
         }
@@ -165,7 +165,7 @@ final class StoreAttachments {
 
             @Override
             public void failed(Throwable cause) {
-                LOG.error("The fetch of the attachment {} has ended: {}", token.getId(), cause.getMessage());
+                LOG.error("Fetching attachment {} failed: {}", token.getId(), cause.getMessage());
             }
         };
         return start(token, observer, () -> {});

@@ -139,7 +139,7 @@ final class StoreStatements {
             }
             return CompletableFuture.failedFuture(DittoException.of(
                     ErrorCode.QUERY_ARGUMENTS_INVALID.text(),
-                    "Invalid arguments: they have to be an object, not "
+                    "Invalid arguments: expected a map or an object, not "
                             + arguments.getClass().getName(),
                     null));
         } catch (IllegalArgumentException e) {

@@ -88,7 +88,9 @@ final class TransactionTurn {
             DittoTransaction transaction,
             CompletableFuture<DittoTransaction.Result<T>> outcome) {
         try {
-            Objects.requireNonNull(function.onTransaction(transaction), "the stage of a transaction's function")
+            Objects.requireNonNull(
+                            function.onTransaction(transaction),
+                            "the transaction function returned null instead of a stage")
                     .whenComplete((result, failure) -> {
                         if (failure == null && result != null) {
                             outcome.complete(result);
@@ -97,7 +99,8 @@ final class TransactionTurn {
                                     failure instanceof CompletionException wrapped && wrapped.getCause() != null
                                             ? wrapped.getCause()
                                             : failure == null
-                                                    ? new NullPointerException("the result of a transaction's function")
+                                                    ? new NullPointerException(
+                                                            "the transaction function's stage completed with null")
                                                     : failure);
                         }
                     });

@@ -45,8 +45,8 @@ final class TransportSettings {
         warn(http.isEnabled() && http.getStaticContentPath() != null, "listen.http.staticContentPath");
         if (server == null && isAlone(config) && TOLD.add("peerToPeer")) {
             SdkLog.LOG.warn(
-                    "The setting peerToPeer has no effect in this version, and without an address in connect or a listener"
-                            + " nobody is met");
+                    "The setting peerToPeer has no effect in this version: peers are not discovered. To sync, add an address to"
+                            + " connect or enable a listener");
         }
     }
 
@@ -74,7 +74,8 @@ final class TransportSettings {
 
     static void warnOfStrangers(DittoConfig.Connect connect) {
         if (connect instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key == null && TOLD.add("strangers")) {
-            SdkLog.LOG.warn("peers are not authenticated: they meet on loopback addresses only");
+            SdkLog.LOG.warn(
+                    "Peers are not authenticated without a shared key, so they connect on loopback addresses only");
         }
     }
 

@@ -96,7 +96,7 @@ final class Transports {
     }
 
     private void failed(DittoConditionSource source, RuntimeException failure) {
-        SdkLog.LOG.warn("The transport configuration is not in force whole: {}", failure.getMessage());
+        SdkLog.LOG.warn("Cannot apply part of the transport configuration: {}", failure.getMessage());
         conditions.set(source, TransportSettings.condition(failure));
     }
 

@@ -259,7 +259,7 @@ class DittoTest {
                     .thenRun(() -> {}));
             assertThat(await(auth.login("token", "x")).exception())
                     .isInstanceOf(DittoException.AuthenticationException.class)
-                    .hasMessageContaining("cannot be asked");
+                    .hasMessageContaining("Cannot reach the server");
             assertThat(auth.getStatus().isAuthenticated()).isFalse();
         }
         assertThat(ditto.getAuth()).isNull();

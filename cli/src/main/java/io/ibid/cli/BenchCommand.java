@@ -18,31 +18,31 @@ import picocli.CommandLine.Spec;
 /** {@code ./ibid bench}: measure against other systems. */
 @Command(
         name = "bench",
-        description = "Measure against other systems, in turns with them and in the same run.",
+        description = "Benchmark Ibid against other systems, alternating with them in the same run.",
         footerHeading = "%nExample:%n",
         footer = "  ./ibid bench store")
 final class BenchCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "NAME",
-            description = "Rows (store/open) or all of a kind (store). Default: all.")
+            description = "Benchmarks (store/open) or groups of them (store). Default: all.")
     private List<String> names = List.of();
 
     @Option(
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "A table, or one JSON object a line. Default: table.")
+            description = "Output format: a table, or one JSON object per line. Default: table.")
     private OutputFormat format;
 
-    @Option(names = "--long", description = "Take the large sizes.")
+    @Option(names = "--long", description = "Use the large data sizes.")
     private boolean large;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "7",
-            description = "Measured rounds of each side, at least 5. Default: 7.")
+            description = "Measured rounds for each system, at least 5. Default: 7.")
     private int rounds;
 
     @Option(names = "--csv", paramLabel = "FILE", description = "Append the results to this file.")
@@ -54,7 +54,7 @@ final class BenchCommand implements Callable<Integer> {
             description = "Measure the disk that holds this directory. Default: the system's temporary directory.")
     private @Nullable Path folder;
 
-    @Option(names = "--list", description = "Print the names of the rows and stop.")
+    @Option(names = "--list", description = "List the benchmarks and exit.")
     private boolean list;
 
     @Spec
@@ -67,7 +67,7 @@ final class BenchCommand implements Callable<Integer> {
             return 0;
         }
         if (rounds < Bench.ROUNDS_MIN) {
-            throw CommandFailure.usage("a median needs at least " + Bench.ROUNDS_MIN + " rounds");
+            throw CommandFailure.usage("--rounds must be at least " + Bench.ROUNDS_MIN);
         }
         Bench.Options options = new Bench.Options(names, format == OutputFormat.JSON, large, rounds, csv, folder);
         return Bench.run(

@@ -24,9 +24,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Check the integrity of a database in a folder and name what is wrong.",
-            "It reads everything and changes no document; it opens the folder like any other process. The exit code is 1 when something is wrong.",
-            "With --salvage a damaged store is replaced by one that holds what is whole. The exit code is 0 when the database is whole afterwards."
+            "Check the integrity of a database and report any damage.",
+            "The check reads everything and changes no document. No other process may have the database open. The exit"
+                    + " code is 1 if the database is damaged.",
+            "With --salvage, a damaged store is rebuilt from its intact data, and the exit code is 0 if the result"
+                    + " passes the check."
         },
         footerHeading = "%nExample:%n",
         footer = {"  ./ibid check --data ./phone", "  ./ibid check --data ./phone --salvage"})
@@ -38,20 +40,20 @@ final class CheckCommand implements Callable<Integer> {
             names = "--database",
             paramLabel = "ID",
             defaultValue = DataFolder.DATABASE,
-            description = "The database; a folder of that name in DIR. Default: demo.")
+            description = "The database id, which is also its folder in DIR. Default: demo.")
     private String databaseId;
 
     @Option(
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "Lines for people, or one JSON object a line. Default: table.")
+            description = "Output format: plain lines, or one JSON object per line. Default: table.")
     private OutputFormat format;
 
     @Option(
             names = "--salvage",
             description =
-                    "Save what is whole of a damaged database, rebuild its indexes and counts, and list what was dropped."
+                    "Recover the intact data of a damaged database, rebuild its indexes and counts, and list what was dropped."
                             + " The damaged files are kept. Needs free space of twice the store's size.")
     private boolean salvage;
 
@@ -69,7 +71,7 @@ final class CheckCommand implements Callable<Integer> {
         if (!findings.isEmpty()) {
             String remedy = salvage
                     ? "; the salvage could not repair them, restore the folder from a backup"
-                    : "; the same command with --salvage repairs what can be repaired and saves what is whole";
+                    : "; run the same command with --salvage to recover the intact data";
             throw CommandFailure.failure("the database " + databaseId + " in " + data + " is damaged: "
                     + Count.of(findings.size(), "fault") + remedy);
         }
@@ -112,8 +114,9 @@ final class CheckCommand implements Callable<Integer> {
         print(
                 "saved " + Count.of(outcome.documents(), "document")
                         + (outcome.losses().isEmpty() ? ", dropped nothing," : "")
-                        + " and rebuilt indexes and counts; under its new store id, remote peers send the store what it lacks"
-                        + "\nthe damaged files are kept in " + outcome.kept() + "; delete them when nothing is missed",
+                        + " and rebuilt indexes and counts; the store has a new id, so remote peers will resend what it lacks\nthe"
+                        + " damaged files are kept in " + outcome.kept()
+                        + "; delete them once you are sure that nothing is missing",
                 Value.Struct.builder()
                         .put("documents", Value.of(outcome.documents()))
                         .put("kept", Value.of(outcome.kept().toString()))

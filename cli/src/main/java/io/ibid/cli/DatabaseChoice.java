@@ -18,22 +18,25 @@ final class DatabaseChoice {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "The data folder of this machine. No other process may have its database open.")
+            description = "A local data folder. No other process may have the database open.")
     private @Nullable String data;
 
-    @Option(names = "--url", paramLabel = "URL", description = "A server or peer, such as http://127.0.0.1:4080.")
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description = "The URL of a running server or peer, such as http://127.0.0.1:4080.")
     private @Nullable String url;
 
     @Option(
             names = "--api-key",
             paramLabel = "KEY",
-            description = "The key that the server at --url wants. Default: the environment variable IBID_API_KEY.")
+            description = "The API key for --url. Default: the environment variable IBID_API_KEY.")
     private @Nullable String apiKey;
 
     @Option(
             names = "--database",
             paramLabel = "ID",
-            description = "The database. Default: demo with --data, the server's own choice with --url.")
+            description = "The database id. Default: demo with --data, the server's database with --url.")
     private @Nullable String database;
 
     /** Opens what the options name, and creates a database in a folder that has none; the caller closes it. */
@@ -54,7 +57,7 @@ final class DatabaseChoice {
     /** Opens the server or peer at the URL; a folder that nobody serves is an error. */
     StatementClient openServed() {
         if (url == null) {
-            throw CommandFailure.usage("name a server or peer that runs with --url URL");
+            throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
         return open();
     }
@@ -81,10 +84,10 @@ final class DatabaseChoice {
             return null;
         }
         if (url != null) {
-            throw CommandFailure.usage("--data and --url exclude each other");
+            throw CommandFailure.usage("--data and --url cannot be used together");
         }
         if (apiKey != null) {
-            throw CommandFailure.usage("--api-key belongs to --url; a folder needs none");
+            throw CommandFailure.usage("--api-key can only be used with --url");
         }
         return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
     }

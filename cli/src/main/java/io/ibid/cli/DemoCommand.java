@@ -16,14 +16,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description =
-                "Run a server and small peers that sync real documents, cut their links, let them conflict, and compare.",
+                "Run a server and small peers, sync real documents, make conflicting edits offline, and check that all converge.",
         footerHeading = "%nExample:%n",
         footer = "  ./ibid demo --once")
 final class DemoCommand implements Callable<Integer> {
-    @Option(names = "--once", description = "Exit when all agree: 0 if they do, 1 naming the difference.")
+    @Option(
+            names = "--once",
+            description = "Exit at the end: with 0 if all peers converged, or with 1 and the difference.")
     private boolean once;
 
-    @Option(names = "--peers", paramLabel = "N", defaultValue = "3", description = "Small peers, 3 to 10. Default: 3.")
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Number of small peers, 3 to 10. Default: 3.")
     private int peers;
 
     @Option(

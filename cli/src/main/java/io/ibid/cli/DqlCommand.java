@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dql",
         description = {
-            "Run one DQL statement and print what it yields.",
+            "Run one DQL statement and print its result.",
             "A query prints its rows; a statement that writes prints the ids of the documents it wrote and its commit."
         },
         footerHeading = "%nExamples:%n",
@@ -39,14 +39,14 @@ final class DqlCommand implements Callable<Integer> {
             names = "--args",
             paramLabel = "JSON",
             defaultValue = "{}",
-            description = "The arguments that the statement names with a colon, as one JSON object.")
+            description = "Values of the statement's :parameters, as one JSON object.")
     private String arguments;
 
     @Option(
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "How to print rows: a table, or one JSON object a line. Default: table.")
+            description = "Output format: a table, or one JSON object per line. Default: table.")
     private OutputFormat format;
 
     @Parameters(paramLabel = "STATEMENT", description = "The statement, in quotes.")

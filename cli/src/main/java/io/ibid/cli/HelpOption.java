@@ -7,7 +7,7 @@ final class HelpOption {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Explain this command.")
+            description = "Show this help.")
     @SuppressWarnings("UnusedVariable") // picocli prints the help by itself
     private boolean requested;
 }

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "peer",
         description = {
-            "Run a small peer: it keeps what it subscribes to, syncs it with its partners, and passes it on.",
-            "When it runs, it prints one line: ready http=URL peer=HOST:PORT database=ID, with only what is open.",
-            "SIGTERM and Ctrl-C end it cleanly. Logs go to stderr."
+            "Run a small peer, which stores the documents that it subscribes to and syncs them with remote peers.",
+            "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID, omitting ports that are not open.",
+            "SIGTERM and Ctrl-C stop it cleanly. Logs go to stderr."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -36,16 +36,14 @@ final class PeerCommand implements Callable<Integer> {
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description =
-                    "Listen for peers; port 0 is any free one. May be given several times. Default: it does not listen.")
+            description = "Address to listen on for peers; port 0 picks a free port. Repeatable. Default: none.")
     private List<String> listen = List.of();
 
     @Option(
             names = "--connect",
             paramLabel = "HOST:PORT|URL",
             description =
-                    "A partner to connect to, again and again until it answers: a peer's address, or the URL of a server (http,"
-                            + " https, ws, wss). May be given several times.")
+                    "A peer's address or a server's URL (http, https, ws, wss) to connect to, retrying until it responds. Repeatable.")
     private List<String> connect = List.of();
 
     @Option(
@@ -58,13 +56,13 @@ final class PeerCommand implements Callable<Integer> {
     @Option(
             names = "--subscribe",
             paramLabel = "QUERY",
-            description = "What to ask partners for. May be given several times. Default: nothing.")
+            description = "A query that selects the documents to receive from remote peers. Repeatable. Default: none.")
     private List<String> subscribe = List.of();
 
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
-            description = "Answer statements over HTTP; port 0 is any free one. Default: no HTTP.")
+            description = "Address to serve the HTTP API on; port 0 picks a free port. Default: no HTTP.")
     private @Nullable String http;
 
     @Spec
@@ -94,7 +92,7 @@ final class PeerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (http == null && options.apiKey() != null) {
-            throw CommandFailure.usage("--api-key belongs to --http HOST:PORT");
+            throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
         }
         Address httpAddress = http == null ? null : Address.of("--http", http);
         List<String> listeners = listen.stream()

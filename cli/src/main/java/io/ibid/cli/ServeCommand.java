@@ -16,8 +16,8 @@ import picocli.CommandLine.Spec;
         name = "serve",
         description = {
             "Serve a database: statements over HTTP, and sync with any number of peers.",
-            "When it serves, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C end it cleanly.",
-            "Logs go to stderr. HTTP is for this machine only; peers on others need --shared-key."
+            "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C stop it cleanly.",
+            "Logs go to stderr. HTTP listens on loopback only; peers on other machines need --shared-key."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid serve --data /var/lib/ibid --http 127.0.0.1:4080 --peer 127.0.0.1:4040")
@@ -29,23 +29,24 @@ final class ServeCommand implements Callable<Integer> {
             names = "--http",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:4080",
-            description = "Where to listen for HTTP; port 0 is any free one. Default: 127.0.0.1:4080.")
+            description = "Address to listen on for HTTP; port 0 picks a free port. Default: 127.0.0.1:4080.")
     private String http;
 
     @Option(
             names = "--peer",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:4040",
-            description = "Where to listen for peers; port 0 is any free one. Default: 127.0.0.1:4040.")
+            description = "Address to listen on for peers; port 0 picks a free port. Default: 127.0.0.1:4040.")
     private String peer;
 
     @Option(
             names = "--dev-token",
             paramLabel = "T",
-            description = "What devices must show to log in and sync over the HTTP port. Default: any token will do.")
+            description =
+                    "Development token that devices must present to log in and sync over the HTTP port. Default: any token is accepted.")
     private @Nullable String devToken;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Not in this version.")
+    @Option(names = "--config", paramLabel = "FILE", description = "Not supported in this version.")
     private @Nullable String config;
 
     @Spec
@@ -54,7 +55,7 @@ final class ServeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (config != null) {
-            throw CommandFailure.usage("--config is not part of this version: the options say everything");
+            throw CommandFailure.usage("--config is not supported in this version; use the command-line options");
         }
         Address httpAddress = Address.of("--http", http);
         Address peerAddress = Address.of("--peer", peer);

@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
         name = "shell",
         description = {
             "Work with a database interactively: statements, and dot commands such as .collections, .watch and .help.",
-            "Without a terminal it runs the statements that it reads, separated by semicolons; the exit code is 1"
-                    + " when one of them fails, and nothing after it is run.",
-            "What you enter is kept in ~/.ibid_history, or in the file that the environment variable IBID_HISTORY names."
+            "Without a terminal, it runs the statements on stdin, separated by semicolons, and stops with exit code 1 at"
+                    + " the first failure.",
+            "The history is saved in ~/.ibid_history, or in the file named by the environment variable IBID_HISTORY."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -34,7 +34,7 @@ final class ShellCommand implements Callable<Integer> {
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "How to print rows: a table, or one JSON object a line. Default: table.")
+            description = "Output format: a table, or one JSON object per line. Default: table.")
     private OutputFormat format;
 
     @Spec

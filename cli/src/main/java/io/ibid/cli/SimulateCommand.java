@@ -29,17 +29,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "simulate",
         description = {
-            "Run peers in a simulated world of lost links, crashes and power cuts, and check what they promise.",
-            "A seed says everything that happens, so a run can be repeated. The exit code is 1 when a promise was broken;"
-                    + " seed, promise and the last lines of the trace are printed then."
+            "Simulate peers under lost connections, crashes and power cuts, and check the invariants of sync.",
+            "The seed determines the whole run, so it can be replayed. If an invariant is violated, the command prints"
+                    + " the seed, the invariant and the end of the trace, and exits with 1."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  ./ibid simulate --seeds 1..100",
             "  ./ibid simulate --seed 42 --peers 5 --trace",
             "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
-            "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it leaves a rule out",
-            "  ./ibid simulate --long                             5000 worlds, and a large one: 10 to 15 minutes on 2 cores"
+            "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it disables a rule",
+            "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 final class SimulateCommand implements Callable<Integer> {
     /** Histories of a single document before each world: they show what is wrong although all agree on it. */
@@ -70,17 +70,16 @@ final class SimulateCommand implements Callable<Integer> {
             names = "--peers",
             paramLabel = "N",
             defaultValue = "0",
-            description =
-                    "So many peers, 2 to 1000. Default: as many as the seed says; 1000 in the large world of --long.")
+            description = "Number of peers, 2 to 1000. Default: chosen by the seed; 1000 in the large run of --long.")
     private int peers;
 
     @Option(
             names = "--break",
             paramLabel = "SWITCH",
-            description = "Leave one rule of the design out, which must be noticed; --break list names the rules.")
+            description = "Disable one rule of the protocol, which the run must detect; --break list names the rules.")
     private @Nullable String broken;
 
-    @Option(names = "--storm", description = "Small worlds in which faults strike just while a message is under way.")
+    @Option(names = "--storm", description = "Use few peers, and inject faults while messages are in flight.")
     private boolean isStormy;
 
     @Option(
@@ -88,7 +87,7 @@ final class SimulateCommand implements Callable<Integer> {
             paramLabel = "tiny|production|mixed",
             description =
                     "With tiny, each seed shrinks the sizes, counts and times at which the engine takes another path, and some"
-                            + " worlds restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
+                            + " runs restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
     private Climate.@Nullable Thresholds thresholds;
 
     @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
@@ -97,13 +96,13 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--long",
             description =
-                    "5000 seeds, and then one world of 1000 peers who share 1000 documents, which takes some GB of memory."
-                            + " With --seed only the latter.")
+                    "Run 5000 seeds, then 1000 peers that share 1000 documents, which needs several GB of memory. With --seed,"
+                            + " only the large run.")
     private boolean isLong;
 
     @Option(
             names = "--shrink",
-            description = "Look for the fewest steps and peers with which it goes wrong as well. Only with --seed.")
+            description = "Search for the fewest steps and peers that still fail. Only with --seed.")
     private boolean shrunk;
 
     @Spec
@@ -120,7 +119,7 @@ final class SimulateCommand implements Callable<Integer> {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 2 to " + PEERS_MAX);
         }
         if (isStormy && broken != null) {
-            throw CommandFailure.usage("--storm and --break exclude each other: each rule has worlds of its own");
+            throw CommandFailure.usage("--storm and --break cannot be used together: each rule has its own scenarios");
         }
         Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
         long[] range = range();
@@ -158,7 +157,7 @@ final class SimulateCommand implements Callable<Integer> {
             if (seedsPerLine == 1) {
                 out.println(report);
             } else if (report.seed() == range[1] || (report.seed() - range[0] + 1) % seedsPerLine == 0) {
-                out.println("seeds " + range[0] + " to " + report.seed() + " keep every promise");
+                out.println("seeds " + range[0] + " to " + report.seed() + ": no violations");
             }
             out.flush();
         });
@@ -167,7 +166,7 @@ final class SimulateCommand implements Callable<Integer> {
             Worlds.scenes(range[0], report -> {
                 if (report.violation() != null) {
                     report.trace().forEach(out::println);
-                    throw CommandFailure.failure("a scene broke a promise: " + report);
+                    throw CommandFailure.failure("a scenario violated an invariant: " + report);
                 }
                 messages.addAll(report.messages());
             });
@@ -190,22 +189,22 @@ final class SimulateCommand implements Callable<Integer> {
     static void requireAll(SortedSet<String> messages) {
         List<String> unseen = Worlds.unseen(messages);
         if (!unseen.isEmpty()) {
-            throw CommandFailure.failure("no promise was broken, but nobody ever said " + String.join(", ", unseen)
-                    + ": that was not tried");
+            throw CommandFailure.failure("no invariant was violated, but these messages were never sent: "
+                    + String.join(", ", unseen) + "; the runs did not cover them");
         }
     }
 
     /** Many worlds, and one of many peers. */
     private int lasting(long[] range) {
         if (broken != null || isStormy || traced || shrunk) {
-            throw CommandFailure.usage("--long goes only with --seed, --seeds and --peers");
+            throw CommandFailure.usage("--long can only be combined with --seed, --seeds and --peers");
         }
         if (seed == null) {
             many(range, 0, Ablation.NONE, SEEDS_PER_LINE);
         }
         PrintWriter out = spec.commandLine().getOut();
         int crowd = peers == 0 ? PEERS_MAX : peers;
-        out.println("one world of " + crowd + " peers who share " + DOCUMENTS + " documents");
+        out.println("one run of " + crowd + " peers that share " + DOCUMENTS + " documents");
         out.flush();
         World.Report report = Worlds.crowd(range[0], crowd, DOCUMENTS, progress -> {
             out.println("  " + progress);
@@ -221,14 +220,14 @@ final class SimulateCommand implements Callable<Integer> {
     /** One seed, with everything that happens. */
     private int single(long only, Ablation ablation) {
         if (seed == null) {
-            throw CommandFailure.usage("--trace and --shrink go with --seed");
+            throw CommandFailure.usage("--trace and --shrink need --seed");
         }
         PrintWriter out = spec.commandLine().getOut();
         Climate climate = climate(peers, ablation);
         World.Report report =
                 shrunk ? Shrinking.shrink(only, climate, out::println) : World.run(only, climate, out::println);
         if (report == null) {
-            out.println("seed " + only + " keeps every promise");
+            out.println("seed " + only + ": no violations");
             return 0;
         }
         out.println(report);
@@ -239,9 +238,8 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private CommandFailure broken(Violation violation, long found, int peersOfWorld, String option) {
-        return CommandFailure.failure("seed " + found + " broke a promise: "
-                + shortened(String.valueOf(violation.getMessage()))
-                + "; repeat it with ./ibid simulate --seed " + found
+        return CommandFailure.failure("seed " + found + " violated an invariant: "
+                + shortened(String.valueOf(violation.getMessage())) + "; repeat it with ./ibid simulate --seed " + found
                 + (peersOfWorld == 0 ? "" : " --peers " + peersOfWorld)
                 + (broken == null ? "" : " --break " + broken)
                 + (thresholds == null
@@ -258,7 +256,7 @@ final class SimulateCommand implements Callable<Integer> {
 
     private long[] range() {
         if (seed != null && seeds != null) {
-            throw CommandFailure.usage("--seed and --seeds exclude each other");
+            throw CommandFailure.usage("--seed and --seeds cannot be used together");
         }
         if (seed != null) {
             return new long[] {seed, seed};
@@ -268,7 +266,7 @@ final class SimulateCommand implements Callable<Integer> {
         }
         Matcher range = RANGE.matcher(seeds);
         if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {
-            throw CommandFailure.usage("--seeds " + seeds + " is no range like 1..100");
+            throw CommandFailure.usage("--seeds " + seeds + " is not a range such as 1..100");
         }
         return new long[] {Long.parseLong(range.group(1)), Long.parseLong(range.group(2))};
     }
@@ -277,7 +275,7 @@ final class SimulateCommand implements Callable<Integer> {
         return Rule.of(name)
                 .orElseThrow(() -> {
                     String known = Arrays.stream(Rule.values()).map(Rule::text).collect(Collectors.joining(", "));
-                    return CommandFailure.usage("--break " + name + " is no rule; the rules are " + known);
+                    return CommandFailure.usage("--break " + name + " is not a known rule; the rules are " + known);
                 })
                 .ablation();
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the collections of a database, its peers and how far they are, each configured address with its last error,",
+            "Show a database's collections, its remote peers and their progress, each configured address with its last error,",
             "its subscriptions, and the documents that do not sync.",
             "With --data it shows what is stored, with --url what a running server or peer knows."
         },
@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "A table, or one JSON object with all of it. Default: table.")
+            description = "Output format: tables, or one JSON object. Default: table.")
     private OutputFormat format;
 
     @Spec

@@ -100,14 +100,14 @@ class HttpCommandsTest {
         int code = Main.run(
                 new PrintWriter(out), new PrintWriter(err), "dql", "SELECT 1", "--url", server.url(), "--api-key", "x");
         assertThat(code).isEqualTo(1);
-        assertThat(err.toString()).startsWith("error: the server refused the API key");
+        assertThat(err.toString()).startsWith("error: the server rejected the API key");
     }
 
     @Test
     void nobody_at_the_url_is_a_failure() {
         server.close();
         assertThat(run("dql", "SELECT 1")).isEqualTo(1);
-        assertThat(err.toString()).startsWith("error: nobody answers at http://127.0.0.1:");
+        assertThat(err.toString()).startsWith("error: cannot connect to http://127.0.0.1:");
     }
 
     @Test

@@ -66,7 +66,7 @@ class SimulateCommandTest {
     void the_long_form_runs_many_seeds_and_one_world_of_many_peers_and_says_how_far_it_is() {
         assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
         assertThat(out.toString().lines())
-                .contains("seeds 7 to 9 keep every promise", "one world of 2 peers who share 1000 documents")
+                .contains("seeds 7 to 9: no violations", "one run of 2 peers that share 1000 documents")
                 .contains("  50 of 100 updates are written")
                 .last()
                 .asString()
@@ -83,7 +83,7 @@ class SimulateCommandTest {
                 .isInstanceOfSatisfying(
                         CommandFailure.class,
                         failure -> assertThat(failure.exitCode()).isEqualTo(1))
-                .hasMessageContaining("nobody ever said RESET CHAIN, NEED");
+                .hasMessageContaining("were never sent: RESET CHAIN, NEED");
     }
 
     @Test

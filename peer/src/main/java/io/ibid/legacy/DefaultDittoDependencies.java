@@ -32,7 +32,7 @@ public class DefaultDittoDependencies implements DittoDependencies {
         try {
             Files.createDirectories(Path.of(path));
         } catch (IOException e) {
-            throw new UncheckedIOException("The directory " + path + " cannot be made", e);
+            throw new UncheckedIOException("Cannot create the directory " + path, e);
         }
     }
 }

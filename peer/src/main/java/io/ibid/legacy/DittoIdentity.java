@@ -50,7 +50,7 @@ public sealed interface DittoIdentity {
             if (customAuthUrl == null) {
                 Logs.of("io.ibid.legacy")
                         .warn(
-                                "An identity without customAuthUrl has no server to sync with; peers on this machine sync");
+                                "The identity has no customAuthUrl, so there is no server to sync with; only peers on this machine can sync");
                 return new DittoConfig.Builder(appId).build();
             }
             return new DittoConfig.Builder(appId).serverConnect(customAuthUrl).build();

@@ -71,7 +71,9 @@ public final class DittoPendingCursorOperation {
     /** Receives from others what matches, until it is cancelled. Sort, limit and offset play no part in it. */
     public DittoSubscription subscribe() {
         if (selection.isPart() || !selection.order().isEmpty()) {
-            LOG.warn("A subscription receives everything that matches, without sort, limit and offset: {}", selection);
+            LOG.warn(
+                    "A subscription ignores sort, limit and offset, and receives all matching documents: {}",
+                    selection);
         }
         return DittoSubscription.open(engine, selection);
     }

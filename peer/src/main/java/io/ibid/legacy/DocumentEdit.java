@@ -121,7 +121,7 @@ final class DocumentEdit {
     private static List<String> counterPath(List<Object> path) {
         List<String> names = names(path);
         if (names.size() < path.size()) {
-            throw new IllegalArgumentException("An element of a list is no counter: " + text(path));
+            throw new IllegalArgumentException("A list element cannot be a counter: " + text(path));
         }
         return names;
     }
@@ -170,7 +170,7 @@ final class DocumentEdit {
             if (inner instanceof List) {
                 return inner;
             }
-            throw new IllegalArgumentException("`" + key + "` is no list");
+            throw new IllegalArgumentException("`" + key + "` is not a list");
         }
         if (inner instanceof Map) {
             return inner;
@@ -184,14 +184,15 @@ final class DocumentEdit {
         Object element = list.get(checked(list, path, (Integer) path.get(step)));
         boolean fits = path.get(step + 1) instanceof String ? element instanceof Map : element instanceof List;
         if (element == null || !fits) {
-            throw new IllegalArgumentException("There is nothing to change at " + text(path));
+            throw new IllegalArgumentException("Cannot update a path that does not exist: " + text(path));
         }
         return element;
     }
 
     private static int checked(List<?> list, List<Object> path, int place) {
         if (place < 0 || place >= list.size()) {
-            throw new IllegalArgumentException("The list has " + list.size() + " elements: " + text(path));
+            throw new IllegalArgumentException(
+                    "Index out of range for a list of " + list.size() + " elements: " + text(path));
         }
         return place;
     }

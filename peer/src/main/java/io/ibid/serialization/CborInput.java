@@ -89,7 +89,7 @@ final class CborInput {
         for (int i = 0; i < count && !(info == INDEFINITE && isBreak()); i++) {
             String key = value(depth + 1).asStringOrNull();
             if (key == null) {
-                throw malformed("A key that is no text");
+                throw malformed("Non-string map key");
             }
             fields.put(key, value(depth + 1));
         }
@@ -108,7 +108,7 @@ final class CborInput {
         long argument = info;
         if (info >= 24) {
             if (info > 27) {
-                throw malformed("The length code " + info);
+                throw malformed("Invalid length code " + info);
             }
             argument = 0;
             for (int left = 1 << (info - 24); left > 0; left--) {

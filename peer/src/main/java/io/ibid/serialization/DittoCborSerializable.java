@@ -69,7 +69,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
         if (value == null) {
             throw new IbidException(
                     ErrorCode.QUERY_ARGUMENTS_INVALID,
-                    "Invalid arguments: integers beyond 64 bits and tags are no values of documents");
+                    "Invalid arguments: CBOR tags and integers beyond 64 bits cannot be stored in documents");
         }
         return value;
     }

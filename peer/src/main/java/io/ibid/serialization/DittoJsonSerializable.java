@@ -52,7 +52,7 @@ public abstract sealed class DittoJsonSerializable
     /** @throws IllegalArgumentException for NaN and the infinities */
     public static PrimitiveValue of(double number) {
         if (!Double.isFinite(number)) {
-            throw new IllegalArgumentException("JSON has no " + number);
+            throw new IllegalArgumentException("JSON cannot represent " + number);
         }
         return new PrimitiveValue(Value.of(number));
     }
@@ -89,7 +89,7 @@ public abstract sealed class DittoJsonSerializable
             case Value.Int number -> new PrimitiveValue(number);
             case Value.Float number -> new PrimitiveValue(number);
             case Value.Text text -> new StringValue(text);
-            case Value.Binary bytes -> throw new AssertionError("JSON has no bytes");
+            case Value.Binary bytes -> throw new AssertionError("JSON cannot represent binary values");
             case Value.Array array -> new ArrayValue(array);
             case Value.Struct struct -> new ObjectValue(struct);
         };
@@ -113,7 +113,8 @@ public abstract sealed class DittoJsonSerializable
 
     private static void requireNoBytes(Value value) {
         switch (value) {
-            case Value.Binary bytes -> throw new IbidException(ErrorCode.VALIDATION, "JSON has no bytes");
+            case Value.Binary bytes ->
+                throw new IbidException(ErrorCode.VALIDATION, "JSON cannot represent binary values");
             case Value.Array(List<Value> elements) -> elements.forEach(DittoJsonSerializable::requireNoBytes);
             case Value.Struct struct -> {
                 for (int i = 0; i < struct.size(); i++) {

@@ -74,7 +74,7 @@ final class ObjectReader {
             if (!(entry.getKey() instanceof String name)) {
                 throw new IbidException(
                         ErrorCode.QUERY_ARGUMENTS_INVALID,
-                        "Invalid arguments: a map needs text keys, not " + entry.getKey());
+                        "Invalid arguments: map keys must be strings, not " + entry.getKey());
             }
             fields.put(name, read(entry.getValue(), depth + 1));
         }

@@ -18,7 +18,7 @@ public final class DittoGlobalConfig {
     /** @throws IllegalArgumentException when it is not from 0 to 2^32 - 1 */
     public void setSyncGroup(long group) {
         if (group < 0 || group > GROUP_MAX) {
-            throw new IllegalArgumentException("the sync group is not from 0 to 2^32 - 1: " + group);
+            throw new IllegalArgumentException("the sync group must be from 0 to 2^32 - 1, not " + group);
         }
         syncGroup = group;
     }

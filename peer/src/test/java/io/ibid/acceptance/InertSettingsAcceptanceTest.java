@@ -36,7 +36,7 @@ class InertSettingsAcceptanceTest {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
         assertThat(found("The setting (\\S+) has no effect", said)).containsExactlyInAnyOrderElementsOf(documented());
-        assertThat(found("(peers are not authenticated)", said)).hasSize(1);
+        assertThat(found("(Peers are not authenticated)", said)).hasSize(1);
     }
 
     private static List<String> documented() throws Exception {

@@ -34,7 +34,7 @@ final class ApiKey {
         if (!API_KEY_MIN_CHARS.isReachedBy(text.length())) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "an API key has " + API_KEY_MIN_CHARS.value() + " characters or more, not " + text.length());
+                    "an API key must have at least " + API_KEY_MIN_CHARS.value() + " characters, not " + text.length());
         }
         return new ApiKey(sha256(text));
     }
@@ -67,14 +67,14 @@ final class ApiKey {
      */
     void require(@Nullable String authorization) {
         if (authorization == null) {
-            throw refusal("an API key is needed: Authorization: Bearer KEY");
+            throw refusal("missing API key; send the header Authorization: Bearer KEY");
         }
         String given = authorization.strip();
         if (given.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
             given = given.substring(SCHEME.length()).strip();
         }
         if (!MessageDigest.isEqual(hash, sha256(given))) {
-            throw refusal("the API key is not valid here");
+            throw refusal("invalid API key");
         }
     }
 

@@ -54,7 +54,7 @@ final class ApiKeyFile {
             DurableDirectory.create(folder);
             DurableFile.write(path, line.getBytes(StandardCharsets.US_ASCII), true);
         } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot keep the API key in " + path + ": " + e, e);
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot save the API key in " + path + ": " + e, e);
         }
     }
 

@@ -89,7 +89,7 @@ final class AttachmentHandler {
     }
 
     private static Failure notHere(String id) {
-        return new Failure(404, "store/attachment-not-found", "the attachment " + id + " is not here");
+        return new Failure(404, "store/attachment-not-found", "the attachment " + id + " was not found on this peer");
     }
 
     /** What goes wrong once bytes were sent can only be told by ending the connection before the announced length. */
@@ -98,7 +98,7 @@ final class AttachmentHandler {
                 OutputStream out = response.outputStream()) {
             in.transferTo(out);
         } catch (IOException | UncheckedIOException e) {
-            throw new CloseConnectionException("the attachment " + content.id() + " was not sent whole", e);
+            throw new CloseConnectionException("the attachment " + content.id() + " was not sent completely", e);
         }
     }
 }

@@ -76,7 +76,7 @@ final class Dispatcher implements Handler {
             throw new CloseConnectionException(e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CloseConnectionException("the server stops", e);
+            throw new CloseConnectionException("the server is stopping", e);
         }
         closeIfSaid(request, response);
     }
@@ -95,7 +95,7 @@ final class Dispatcher implements Handler {
             throw new Failure(
                             405,
                             "http/method-not-allowed",
-                            method.text() + " is not possible here, " + allowed.text() + " is")
+                            method.text() + " is not allowed on this route; use " + allowed.text())
                     .with("Allow", allowed.text())
                     .refusal();
         }

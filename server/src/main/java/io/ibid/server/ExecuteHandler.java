@@ -76,8 +76,8 @@ final class ExecuteHandler {
             throw new Failure(
                             404,
                             "http/transaction-not-available",
-                            "transaction " + commitId + " was not reached here within " + HTTP_COMMIT_WAIT_MS.value()
-                                    + " ms")
+                            "transaction " + commitId + " did not become available on this peer within "
+                                    + HTTP_COMMIT_WAIT_MS.value() + " ms")
                     .refusal();
         }
     }

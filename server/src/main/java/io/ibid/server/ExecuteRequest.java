@@ -12,7 +12,8 @@ record ExecuteRequest(String statement, Value.Struct arguments) {
             throw new IbidException(ErrorCode.VALIDATION, "the body must be an object with a \"statement\"");
         }
         if (!(fields.get("statement") instanceof Value.Text(String statement))) {
-            throw new IbidException(ErrorCode.VALIDATION, "the body needs \"statement\", the text of one statement");
+            throw new IbidException(
+                    ErrorCode.VALIDATION, "the body needs \"statement\", a string with one DQL statement");
         }
         return switch (fields.get("args")) {
             case Value.Struct arguments -> new ExecuteRequest(statement, arguments);
@@ -21,7 +22,7 @@ record ExecuteRequest(String statement, Value.Struct arguments) {
             default ->
                 throw new IbidException(
                         ErrorCode.QUERY_ARGUMENTS_INVALID,
-                        "\"args\" must be an object: parameter names and their values");
+                        "\"args\" must be an object that maps parameter names to values");
         };
     }
 }

@@ -60,7 +60,7 @@ record Failure(int status, String code, String description, Map<String, String> 
         return new Failure(
                 408,
                 ErrorCode.QUERY_EXECUTION.text(),
-                "the request was not done within " + deadline.limit().toSeconds() + " s");
+                "the request timed out after " + deadline.limit().toSeconds() + " s");
     }
 
     /** A limit of so many bytes, for a description. */

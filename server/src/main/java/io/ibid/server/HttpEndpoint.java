@@ -86,7 +86,7 @@ final class HttpEndpoint implements AutoCloseable {
             requireFree(address, host, port);
             server.start();
             if (!server.isRunning()) { // a failure to listen is only logged by the web server
-                throw listenFailed(host, port, "the address was taken at this moment", null);
+                throw listenFailed(host, port, "another process has just bound the address", null);
             }
             return new HttpEndpoint(server, pool, arrivals, host);
         } catch (RuntimeException e) {
@@ -121,7 +121,7 @@ final class HttpEndpoint implements AutoCloseable {
                 throw new IbidException(
                         ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
                         "refusing to serve HTTP on " + host + ":" + port
-                                + ": this version has no identities and no TLS yet, so it serves loopback addresses only");
+                                + ": the HTTP server has no TLS, so it serves loopback addresses only; put a reverse proxy in front of it");
             }
             return address;
         } catch (UnknownHostException e) {

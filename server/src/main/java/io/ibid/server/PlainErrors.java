@@ -37,7 +37,7 @@ final class PlainErrors implements DirectHandler {
             @Nullable String message) {
         if (type == EventType.INTERNAL_ERROR && arrivals.isHeaderAwaited()) {
             // There the web server takes the end of the stream for an error of its own, and logs its stack.
-            throw new CloseConnectionException("the client left in the middle of a header");
+            throw new CloseConnectionException("the client disconnected in the middle of a header");
         }
         Failure failure = failure(request, status, message);
         Summary summary = Summary.failed(QueryType.UNKNOWN, failure);
@@ -65,7 +65,7 @@ final class PlainErrors implements DirectHandler {
             case 413 -> RequestBody.tooLarge();
             case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);
-            case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported, HTTP/1.1 is");
+            case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported; use HTTP/1.1");
             default -> new Failure(status.code(), "http/bad-request", description);
         };
     }

@@ -50,7 +50,7 @@ record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements 
                             rows.summary().get("totalWarningsCount"),
                             Value.Struct.EMPTY);
                 } catch (MalformedException e) {
-                    yield failed(e.code().text(), "the device's answer cannot be read: " + e.getMessage());
+                    yield failed(e.code().text(), "cannot decode the device's response: " + e.getMessage());
                 }
             }
         };

@@ -35,7 +35,7 @@ final class RemoteHandler {
         try {
             apiKey.require(ExecuteHandler.header(request, HeaderNames.AUTHORIZATION));
             if (HTTP_RUNNING_REMOTE_QUERIES.observe(!places.tryAcquire())) {
-                throw new Failure(503, "http/unavailable", "too many remote queries run; try again in a moment")
+                throw new Failure(503, "http/unavailable", "too many remote queries are running; try again in a moment")
                         .with("Retry-After", "1")
                         .refusal();
             }

@@ -42,7 +42,8 @@ final class RequestBody {
             throw closing(
                     isHuge
                             ? tooLarge()
-                            : new Failure(400, "http/bad-request", "the body breaks off or its chunks are malformed"));
+                            : new Failure(
+                                    400, "http/bad-request", "the body is truncated or its chunks are malformed"));
         }
     }
 

@@ -52,7 +52,7 @@ sealed interface Route {
         }
         String version = rest.get(1);
         if (!version.equals("v4") && !version.equals("v5")) {
-            return new Unknown("the API has the versions v4 and v5, not " + version);
+            return new Unknown("the API version must be v4 or v5, not " + version);
         }
         if (attachment) {
             return served.getLast().equals("upload") ? new AttachmentUpload() : new Attachment(served.getLast());

@@ -88,7 +88,9 @@ final class Spool implements AutoCloseable {
             buffered = 0;
         } catch (IOException e) {
             throw new IbidException(
-                    ErrorCode.STORE_BACKEND, "cannot keep a long answer in " + directory + ": " + e.getMessage(), e);
+                    ErrorCode.STORE_BACKEND,
+                    "cannot buffer a large response in " + directory + ": " + e.getMessage(),
+                    e);
         }
     }
 

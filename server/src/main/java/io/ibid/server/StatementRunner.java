@@ -103,14 +103,14 @@ final class StatementRunner {
             throw Failure.timeout(wish.deadline()).refusal();
         }
         if (wish.cancelled().getAsBoolean()) {
-            throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled: the client went away");
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled: the client disconnected");
         }
     }
 
     private static IbidException tooLarge(int count) {
         return new IbidException(
                 ErrorCode.QUERY_EXECUTION,
-                "query result is too large: its first " + count + " documents fill the limit of "
-                        + Failure.size(HTTP_RESPONSE_BYTES.value()) + " for an answer; add LIMIT");
+                "query result is too large: its first " + count + " documents fill the response limit of "
+                        + Failure.size(HTTP_RESPONSE_BYTES.value()) + "; add LIMIT");
     }
 }

@@ -21,7 +21,7 @@ final class ApiKeyTest {
     void a_key_of_fewer_than_16_characters_is_refused() {
         assertThatThrownBy(() -> ApiKey.of("123456789012345"))
                 .isInstanceOf(IbidException.class)
-                .hasMessage("an API key has 16 characters or more, not 15");
+                .hasMessage("an API key must have at least 16 characters, not 15");
         assertThatCode(() -> ApiKey.of("1234567890123456")).doesNotThrowAnyException();
     }
 

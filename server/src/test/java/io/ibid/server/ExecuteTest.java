@@ -142,7 +142,7 @@ final class ExecuteTest {
         HttpResponse<String> response = server.execute("WAIT");
         assertThat(response.statusCode()).isEqualTo(408);
         assertThat(TestServer.error(response, "code")).isEqualTo("query/execution");
-        assertThat(TestServer.error(response, "description")).startsWith("the request was not done within");
+        assertThat(TestServer.error(response, "description")).startsWith("the request timed out after");
     }
 
     @Test

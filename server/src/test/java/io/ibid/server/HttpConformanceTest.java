@@ -101,7 +101,7 @@ final class HttpConformanceTest {
         for (int i = 0; i < 5; i++) {
             try (RawConnection socket = upgrade("websocket")) {
                 assertThat(socket.send("\u0082\u0081\0\0\0\0x").awaitClose())
-                        .contains("a message of 1 bytes is no frame");
+                        .contains("a WebSocket message of 1 bytes is too short for a frame");
             }
         }
     }

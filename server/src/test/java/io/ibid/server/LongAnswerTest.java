@@ -55,7 +55,7 @@ final class LongAnswerTest {
         assertThat(TestServer.error(response, "code")).isEqualTo("query/execution");
         assertThat(TestServer.error(response, "description"))
                 .matches(
-                        "query result is too large: its first 4\\d{3} documents fill the limit of 4 MiB for an answer; add LIMIT");
+                        "query result is too large: its first 4\\d{3} documents fill the response limit of 4 MiB; add LIMIT");
         assertThat(server.database.open).hasValue(0);
         assertThat(leftovers()).isZero();
     }

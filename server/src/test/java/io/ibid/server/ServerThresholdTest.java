@@ -310,7 +310,7 @@ final class ServerThresholdTest {
             await(() -> device.sync()
                     .remotePeers()
                     .toString()
-                    .contains("the login is missing, expired or of another device"));
+                    .contains("the login is missing, has expired or belongs to another device"));
         }
     }
 

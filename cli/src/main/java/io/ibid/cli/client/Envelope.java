@@ -30,7 +30,7 @@ final class Envelope implements AutoCloseable {
         try {
             this.pieces = new JsonPieces(body);
             if (!pieces.skipIf('{')) {
-                throw notAnAnswer("it is no JSON object");
+                throw notAnAnswer("it is not a JSON object");
             }
         } catch (IOException broken) {
             throw cutOff(broken);
@@ -62,7 +62,7 @@ final class Envelope implements AutoCloseable {
             if (parse(pieces.value()) instanceof Value.Struct row) {
                 return row;
             }
-            throw notAnAnswer("it holds a row that is no object");
+            throw notAnAnswer("a row is not an object");
         } catch (IOException broken) {
             throw cutOff(broken);
         } catch (JsonPieces.Broken broken) {
@@ -114,7 +114,7 @@ final class Envelope implements AutoCloseable {
         if (cancellation.isRequested()) {
             return cancelled();
         }
-        return CommandFailure.failure("the connection broke in the middle of the answer: " + broken.getMessage());
+        return CommandFailure.failure("the connection broke in the middle of the response: " + broken.getMessage());
     }
 
     static CommandFailure cancelled() {
@@ -122,7 +122,7 @@ final class Envelope implements AutoCloseable {
     }
 
     private static CommandFailure notAnAnswer(String problem) {
-        return CommandFailure.failure("what the server answers is not understood: " + problem);
+        return CommandFailure.failure("cannot parse the server's response: " + problem);
     }
 
     @Override

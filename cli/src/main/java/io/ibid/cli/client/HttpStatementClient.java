@@ -119,7 +119,7 @@ public final class HttpStatementClient implements StatementClient {
 
     private CommandFailure unanswered(@Nullable Throwable cause) {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-            return CommandFailure.failure("nobody answers at " + place());
+            return CommandFailure.failure("cannot connect to " + place());
         }
         return CommandFailure.failure("the connection to " + endpoint.getAuthority() + " broke: " + cause);
     }
@@ -135,14 +135,14 @@ public final class HttpStatementClient implements StatementClient {
         if (response.statusCode() == 401) {
             return CommandFailure.failure(
                     apiKey == null
-                            ? "the server asks for an API key: add --api-key KEY"
-                            : "the server refused the API key" + (problem == null ? "" : ": " + problem));
+                            ? "the server requires an API key: add --api-key KEY"
+                            : "the server rejected the API key" + (problem == null ? "" : ": " + problem));
         }
         if (problem != null) {
             return CommandFailure.failure(problem);
         }
         return CommandFailure.failure(
-                "the server at " + endpoint + " answered with HTTP status " + response.statusCode() + firstLine(body));
+                "the server at " + endpoint + " responded with HTTP status " + response.statusCode() + firstLine(body));
     }
 
     /** What the server says is wrong, null when it is something in between that answers, in its own words. */

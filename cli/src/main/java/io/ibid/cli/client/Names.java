@@ -9,7 +9,7 @@ public final class Names {
     /** A collection's name in backticks, so that any name is one. A colon-separated {@code system:} prefix stays in front. */
     public static String quoted(String name) {
         if (name.isBlank()) {
-            throw CommandFailure.usage("a collection needs a name");
+            throw CommandFailure.usage("the collection name is empty");
         }
         String prefix = name.startsWith("system:") ? "system:" : "";
         return prefix + '`' + name.substring(prefix.length()).replace("`", "``") + '`';

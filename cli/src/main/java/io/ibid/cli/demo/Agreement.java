@@ -37,11 +37,11 @@ final class Agreement {
                 if (new TreeSet<>(hashes.values()).size() == 1) {
                     return hashes;
                 }
-                difference = "the hashes over all documents are " + hashes;
+                difference = "the hashes of all documents are " + hashes;
             }
             if ((System.nanoTime() - startedNs) / 1_000_000 > limitMs) {
                 throw CommandFailure.failure(
-                        "after " + Count.duration(limitMs) + " the members still differ: " + difference);
+                        "after " + Count.duration(limitMs) + " the peers still differ: " + difference);
             }
             pause();
         }
@@ -55,7 +55,7 @@ final class Agreement {
             for (Member member : members.subList(1, members.size())) {
                 String other = text(conflict.find(member));
                 if (!known.equals(other)) {
-                    return "of " + conflict.id() + " " + first.name() + " shows " + known + ", " + member.name()
+                    return "for " + conflict.id() + ", " + first.name() + " shows " + known + " but " + member.name()
                             + " shows " + other;
                 }
             }

@@ -101,7 +101,7 @@ public final class Cable implements AutoCloseable {
                     connect(near);
                 }
             } catch (IOException e) {
-                LOG.debug("{}: a dialler gave up, or the far end is away: {}", name, e.getMessage());
+                LOG.debug("{}: the dialer disconnected or the target is down: {}", name, e.getMessage());
             }
         }
     }
@@ -154,7 +154,7 @@ public final class Cable implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("a socket does not close", e);
+            throw new UncheckedIOException("cannot close a socket", e);
         }
     }
 
@@ -164,7 +164,7 @@ public final class Cable implements AutoCloseable {
         try {
             nearEnd.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("a port does not close", e);
+            throw new UncheckedIOException("cannot close a listening socket", e);
         }
     }
 }

@@ -47,7 +47,7 @@ record Conflict(
                                 new Edit("ben", "UPDATE features SET name = 'colour' WHERE _id = :id"),
                                 new Edit("carla", "UPDATE features SET name = 'Farbe' WHERE _id = :id")),
                         List.of("name"),
-                        "the later edit is shown, everywhere the same",
+                        "the later edit wins on every peer",
                         found -> List.of("\"colour\"", "\"Farbe\"").contains(text(found, "name"))),
                 new Conflict(
                         "a delete against an update",

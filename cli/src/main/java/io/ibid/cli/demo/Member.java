@@ -79,7 +79,7 @@ final class Member implements AutoCloseable {
                 return ready;
             }
         }
-        throw CommandFailure.failure(name + " ended before it served: "
+        throw CommandFailure.failure(name + " exited before it was ready: "
                 + Files.readString(log)
                         .strip()
                         .lines()

@@ -65,7 +65,7 @@ final class Network implements AutoCloseable {
     /** Not while another thread closes the network: the process would outlive it. */
     private synchronized void addMember(String name, List<String> arguments) {
         if (isClosed) {
-            throw CommandFailure.failure("the demo was ended");
+            throw CommandFailure.failure("the demo was stopped");
         }
         members.add(Member.start(name, apiKey, directory.resolve(name + ".log"), arguments));
     }

@@ -41,9 +41,8 @@ final class Spreading {
     Map<String, Long> await(long stillMs) {
         while (completeMs.size() < network.members().size()) {
             if (elapsedMs() - lastNewsMs > stillMs) {
-                throw CommandFailure.failure("for " + Count.duration(stillMs)
-                        + " nobody has got any more documents, and not everybody has all " + Count.number(goal) + ": "
-                        + counts);
+                throw CommandFailure.failure("sync stalled: no peer received a document for " + Count.duration(stillMs)
+                        + ", and some have fewer than " + Count.number(goal) + ": " + counts);
             }
             network.requireAlive();
             pause();

@@ -27,37 +27,37 @@ final class DotCommands {
     record Dot(String name, String arguments, String description, Action action) {}
 
     private final List<Dot> dots = List.of(
-            new Dot(".help", "", "show this", (session, rest) -> help(session)),
+            new Dot(".help", "", "show this help", (session, rest) -> help(session)),
             new Dot(
                     ".collections",
                     "",
-                    "list the collections, with how many documents each has",
+                    "list the collections and their document counts",
                     (session, rest) -> Overview.collections(session)),
             new Dot(
                     ".fields",
                     "COLLECTION",
-                    "list the fields of some of its documents, with their types",
+                    "list the fields and types found in a sample of its documents",
                     (session, rest) -> Overview.fields(session, one(".fields COLLECTION", rest))),
             new Dot(".explain", "STATEMENT", "show how a statement would be run", DotCommands::explain),
             new Dot(
                     ".watch",
                     "SELECT …",
-                    "show the result again whenever it changes; q or Ctrl-C ends it",
+                    "show the result again whenever it changes; q or Ctrl-C stops",
                     DotCommands::watch),
             new Dot(
                     ".set",
                     "[NAME VALUE]",
-                    "give the parameter :NAME a value, as JSON; alone, list them",
+                    "set the parameter :NAME to a JSON value; without arguments, list them",
                     DotCommands::set),
-            new Dot(".unset", "NAME", "forget the parameter :NAME", DotCommands::unset),
-            new Dot(".format", "[table|json]", "how results are printed", DotCommands::format),
+            new Dot(".unset", "NAME", "remove the parameter :NAME", DotCommands::unset),
+            new Dot(".format", "[table|json]", "set the output format", DotCommands::format),
             new Dot(
                     ".import",
                     "FILE COLLECTION",
                     "insert the documents of a JSON, JSON lines or CSV file",
                     Transfer::importFile),
-            new Dot(".export", "FILE COLLECTION", "write all documents to a file, - for here", Transfer::exportFile),
-            new Dot(".quit", "", "leave; so does Ctrl-D", (session, rest) -> session.end()));
+            new Dot(".export", "FILE COLLECTION", "write all documents to a file; - prints them", Transfer::exportFile),
+            new Dot(".quit", "", "exit; so does Ctrl-D", (session, rest) -> session.end()));
 
     List<Dot> all() {
         return dots;
@@ -93,7 +93,8 @@ final class DotCommands {
         throw CommandFailure.usage(
                 found.isEmpty() || synonym.length() == 1
                         ? "there is no command " + name + "; .help lists them"
-                        : name + " may be " + found.stream().map(Dot::name).collect(Collectors.joining(" or ")));
+                        : name + " is ambiguous: it could be "
+                                + found.stream().map(Dot::name).collect(Collectors.joining(" or ")));
     }
 
     private void help(Session session) {
@@ -112,7 +113,7 @@ final class DotCommands {
                 whole; an empty line ends it in any case. Alt-Enter begins a new line.
                 Tab completes words, collections and fields. Up and down walk through what
                 you entered before, Ctrl-R searches it. Ctrl-C stops what runs, Ctrl-D leaves."""
-                                : "A semicolon ends a statement; an empty line also ends one that only reads. The first error ends the shell.");
+                                : "A semicolon ends a statement; an empty line also ends a read-only one. The shell exits at the first error.");
     }
 
     private static void explain(Session session, String rest) {
@@ -183,6 +184,6 @@ final class DotCommands {
     }
 
     static CommandFailure usage(String usage) {
-        return CommandFailure.usage("it is written " + usage);
+        return CommandFailure.usage("usage: " + usage);
     }
 }

@@ -64,7 +64,7 @@ final class Prompt {
     private void discarded(String typed) {
         if (typed.isBlank() && !isWarned) {
             isWarned = true;
-            terminal.writer().println("Ctrl-D leaves.");
+            terminal.writer().println("Press Ctrl-D to exit.");
             terminal.flush();
         }
     }

@@ -72,7 +72,7 @@ final class Script {
         }
         pending.append(text).append('\n');
         if (pending.length() > STATEMENT_CHARACTERS_MAX) {
-            throw CommandFailure.failure("the statement that begins on line " + firstLine + " does not end");
+            throw CommandFailure.failure("the statement that begins on line " + firstLine + " is incomplete");
         }
         return runWhole();
     }

@@ -12,7 +12,7 @@ final class ShellParser implements Parser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {
         if (context == ParseContext.ACCEPT_LINE && !Completeness.isComplete(line)) {
-            throw new EOFError(-1, -1, "the statement is not whole");
+            throw new EOFError(-1, -1, "the statement is incomplete");
         }
         int start = cursor;
         while (start > 0 && isPartOfWord(line.charAt(start - 1))) {

@@ -59,7 +59,7 @@ final class TerminalView implements Screen.LiveView {
         } else {
             display = null;
             resized = null;
-            screen.out().println("q or Ctrl-C ends it");
+            screen.out().println("press q or Ctrl-C to stop");
             screen.out().flush();
         }
     }
@@ -104,7 +104,7 @@ final class TerminalView implements Screen.LiveView {
             lines.add(AttributedString.EMPTY);
         }
         String summary = shown == null ? "waiting for the first result" : shown.summary() + " at " + time();
-        lines.add(new AttributedString(failure.isEmpty() ? summary + ", q ends it" : "error: " + failure, faint));
+        lines.add(new AttributedString(failure.isEmpty() ? summary + ", q to stop" : "error: " + failure, faint));
         display.resize(height, columns);
         lines.replaceAll(line -> line.columnSubSequence(0, columns));
         display.update(lines, 0);

@@ -30,7 +30,7 @@ class DemoTest {
             Child.Ended demo = Child.run(folder, "demo", "--once", "--http", "127.0.0.1:" + port);
             assertThat(demo.code()).isEqualTo(1);
             assertThat(demo.err())
-                    .startsWith("error: server ended before it served: ")
+                    .startsWith("error: server exited before it was ready: ")
                     .contains(port)
                     .doesNotContain(": error: ");
         }

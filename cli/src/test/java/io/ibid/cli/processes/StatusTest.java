@@ -148,13 +148,13 @@ class StatusTest {
             team.awaitCount(peer, "SELECT * FROM system:sync_degradations", 1);
             team.awaitCount(peer, PEERS + " WHERE last_error LIKE '%token%'", 1);
 
-            String refusal = "the server refuses the login: the token is not the one of this server";
+            String refusal = "the server rejected the login: the token does not match the server's --dev-token";
             assertThat(team.command(peer, "status"))
                     .contains("1 peer\n", "1 sync degradation ")
                     .containsPattern("ws://127.0.0.1:\\d+/_ditto +Not Connected +" + refusal)
                     .containsPattern("cars +wide +outgoing +pk\\S+ +documentTooBig");
             assertThat(peer.log()).containsOnlyOnce(refusal).contains("no --subscribe");
-            assertThat(server.log()).containsOnlyOnce("the token is not the one of this server");
+            assertThat(server.log()).containsOnlyOnce("the token does not match the server's --dev-token");
         }
     }
 

@@ -149,7 +149,7 @@ class PromptTest {
     void ctrl_c_throws_away_what_was_typed() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             typist.type("SELECT * FORM cars" + CTRL_C, "\nibid> ");
-            typist.type(CTRL_C, "Ctrl-D leaves.");
+            typist.type(CTRL_C, "Press Ctrl-D to exit.");
             typist.press(".quit\r");
             typist.awaitEnd();
         }
@@ -231,7 +231,7 @@ class PromptTest {
             typist.enter(".watch SELECT * FROM cars WHERE _id = :id");
             assertThat(typist.shown()).contains("error: Parameter id was not provided");
             typist.enter(".watch");
-            assertThat(typist.shown()).contains("error: it is written .watch SELECT …");
+            assertThat(typist.shown()).contains("error: usage: .watch SELECT …");
         }
     }
 

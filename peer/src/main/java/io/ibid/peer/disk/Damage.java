@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 public final class Damage {
     /** Ends each such error: whoever finds it in a log needs the remedy right there. */
     public static final String REMEDY =
-            "; run ./ibid check --salvage on the closed folder to save what is whole, or restore it from a backup";
+            "; run ibid check --salvage on the closed folder to recover the intact data, or restore it from a backup";
 
     private Damage() {}
 

@@ -63,7 +63,7 @@ final class Remains {
             try (Sheet sheet = folder.open(file)) {
                 long length = remains.read(file, sheet);
                 if (length < lengths.getOrDefault(file, 0L)) {
-                    remains.fault(file, "has lost its end: it has " + length + " of " + lengths.get(file) + " bytes");
+                    remains.fault(file, "is truncated: it has " + length + " of " + lengths.get(file) + " bytes");
                 }
             }
         }
@@ -166,8 +166,8 @@ final class Remains {
                     .sum();
             losses.add(
                     blocks > 0
-                            ? "dropped the commits from the damage of the journal on: " + blocks * Block.BYTES
-                                    + " bytes follow it"
+                            ? "dropped all commits from the damaged part of the journal onwards ("
+                                    + blocks * Block.BYTES + " bytes)"
                             : "dropped any commits in the damaged or missing part of the journal; no commit follows it");
         }
         return losses;

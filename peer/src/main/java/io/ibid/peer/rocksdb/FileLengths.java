@@ -66,7 +66,7 @@ final class FileLengths implements Journal.Lengths {
         // backup.
         Path file = directory.resolve(manifest);
         if (manifest.equals(currentManifest(directory)) && Files.exists(file) && Files.size(file) < manifestBytes) {
-            throw damaged(manifest, "has lost its end: it had " + manifestBytes + " bytes, says " + FILE);
+            throw damaged(manifest, "is truncated: it had " + manifestBytes + " bytes according to " + FILE);
         }
     }
 

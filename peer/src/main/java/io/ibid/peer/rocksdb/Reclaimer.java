@@ -153,7 +153,10 @@ final class Reclaimer implements AutoCloseable {
             // A compaction that fills the disk would make RocksDB refuse all writes.
             long neededBytes = span.bytes() - span.deadBytes() + 2 * tableFileBytes;
             if (directory.toFile().getUsableSpace() < neededBytes) {
-                LOG.warn("Cannot reclaim disk space in the store {}: that takes {} free bytes", directory, neededBytes);
+                LOG.warn(
+                        "Cannot reclaim disk space in the store {}: compaction needs {} free bytes",
+                        directory,
+                        neededBytes);
             } else {
                 database.compactRange(database.getDefaultColumnFamily(), span.fromKey(), span.toKey(), compaction);
             }

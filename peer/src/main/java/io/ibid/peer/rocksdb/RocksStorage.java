@@ -219,7 +219,7 @@ public final class RocksStorage implements Storage {
         if (earlier != null) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
-                    "the store " + directory + " takes no writes until it is opened again, because one failed: "
+                    "the store " + directory + " rejects writes until it is reopened, because an earlier write failed: "
                             + earlier.getMessage(),
                     earlier);
         }

@@ -133,7 +133,7 @@ public final class StorageSalvage {
                 }
             });
             if (damagedBlocks > 0) {
-                tablesDamaged("dropped " + damagedBlocks + " of the blocks of the file " + file.getFileName());
+                tablesDamaged("dropped " + damagedBlocks + " damaged blocks of the file " + file.getFileName());
             }
         } catch (RocksDBException e) {
             tablesDamaged("dropped the file " + file.getFileName() + ", which cannot be read: " + e.getMessage());

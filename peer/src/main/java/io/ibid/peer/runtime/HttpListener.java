@@ -27,6 +27,7 @@ public interface HttpListener {
         return ServiceLoader.load(HttpListener.class, HttpListener.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new IbidException(
-                        ErrorCode.SDK_UNSUPPORTED, "HTTP needs the module ibid-server on the class path"));
+                        ErrorCode.SDK_UNSUPPORTED,
+                        "cannot listen for HTTP: the module ibid-server is not on the class path"));
     }
 }

@@ -65,7 +65,7 @@ final class LogArchives {
         @Override
         public void completed(HeldContent content) {
             content.close();
-            LOG.debug("The log of a device is here, as the attachment {}", id);
+            LOG.debug("Received the log of a device as attachment {}", id);
         }
 
         @Override
@@ -74,7 +74,7 @@ final class LogArchives {
         @Override
         public void failed(Throwable cause) {
             if (!database.isClosed()) {
-                LOG.warn("The log of a device, the attachment {}, does not come: {}", id, cause.getMessage());
+                LOG.warn("Cannot fetch the log of a device (attachment {}): {}", id, cause.getMessage());
             }
         }
     }

@@ -55,15 +55,15 @@ final class LogRequests {
             return;
         }
         if (!LogRouter.INSTANCE.isKept()) {
-            LOG.warn("A server has asked for the log of this device, but this process keeps none");
+            LOG.warn("A server requested the log of this device, but this process writes no log files");
             return;
         }
         try {
             answer(asked);
-            LOG.info("A server gets the log of this device, as was asked for at {}", asked);
+            LOG.info("Sending the log of this device to the server, as requested at {}", asked);
         } catch (IOException | IbidException e) {
             if (!database.isClosed()) {
-                LOG.warn("A server has asked for the log of this device and does not get it: {}", e.getMessage());
+                LOG.warn("Cannot send the log of this device to the server that requested it: {}", e.getMessage());
             }
         }
     }

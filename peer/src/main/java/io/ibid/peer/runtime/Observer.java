@@ -107,7 +107,7 @@ public final class Observer implements AutoCloseable {
             delivery = fetch(query);
         } catch (RuntimeException | Error e) {
             if (!closed) {
-                LOG.error("An observer's query failed, and runs again after the next change: {}", text, e);
+                LOG.error("An observer's query failed and will run again after the next change: {}", text, e);
                 report(e);
             }
             next.run();

@@ -102,7 +102,7 @@ final class SystemInfo implements SystemCollection {
             rows.add("store", "fs_device_available", Value.of(device.getUsableSpace()));
             rows.add("store", "fs_device_total", Value.of(device.getTotalSpace()));
         } catch (IOException e) {
-            LOG.debug("The disk of {} tells nothing about itself", directory, e);
+            LOG.debug("Cannot read the size of the disk that holds {}", directory, e);
         }
     }
 
@@ -114,7 +114,7 @@ final class SystemInfo implements SystemCollection {
         try (Stream<Path> walk = Files.walk(root)) {
             return walk.mapToLong(SystemInfo::fileBytes).sum();
         } catch (IOException | UncheckedIOException e) {
-            LOG.debug("{} changed while its size was taken", root, e);
+            LOG.debug("{} changed while its size was being measured", root, e);
             return 0;
         }
     }

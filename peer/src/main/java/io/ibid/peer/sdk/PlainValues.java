@@ -107,7 +107,7 @@ public final class PlainValues {
         try {
             decimal = new BigDecimal(number.toString());
         } catch (NumberFormatException e) {
-            throw invalid("a number of " + number.getClass().getName() + " that reads " + number + " is no value");
+            throw invalid("the " + number.getClass().getName() + " " + number + " cannot be stored as a number");
         }
         if (decimal.scale() != 0) {
             return real(decimal.doubleValue());
@@ -115,7 +115,7 @@ public final class PlainValues {
         if (decimal.unscaledValue().bitLength() < Long.SIZE) {
             return Value.of(decimal.longValue());
         }
-        throw invalid("integers beyond 64 bits are no values of documents");
+        throw invalid("integers beyond 64 bits cannot be stored in documents");
     }
 
     private static Value real(double number) {
@@ -126,7 +126,7 @@ public final class PlainValues {
         Value.Struct.Builder struct = Value.Struct.builder();
         map.forEach((key, element) -> {
             if (!(key instanceof String name)) {
-                throw invalid("a map needs text keys, not " + key);
+                throw invalid("map keys must be strings, not " + key);
             }
             struct.put(name, valueOf(element, depth + 1));
         });

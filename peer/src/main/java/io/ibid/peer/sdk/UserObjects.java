@@ -120,7 +120,8 @@ public final class UserObjects {
         } catch (IllegalArgumentException e) {
             throw new IbidException(
                     ErrorCode.QUERY_ARGUMENTS_INVALID,
-                    "Invalid arguments: an object of " + object.getClass().getName() + " is no value: " + reason(e),
+                    "Invalid arguments: cannot convert an object of "
+                            + object.getClass().getName() + " to a value: " + reason(e),
                     e);
         }
     }
@@ -135,7 +136,9 @@ public final class UserObjects {
             return Mapper.INSTANCE.convertValue(plain, type);
         } catch (IllegalArgumentException e) {
             throw new IbidException(
-                    ErrorCode.VALIDATION, "this is no " + type.getSimpleName() + ": " + reason(e) + kotlinRemedy(e), e);
+                    ErrorCode.VALIDATION,
+                    "cannot convert the value to " + type.getSimpleName() + ": " + reason(e) + kotlinRemedy(e),
+                    e);
         }
     }
 

@@ -71,8 +71,8 @@ final class FrameStream {
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
             return "the remote peer uses TLS, and this peer has no shared key (--shared-key)";
         }
-        return "a frame of " + Integer.toUnsignedLong(length) + " bytes was announced; from " + FrameCodec.PREFIX_BYTES
-                + " to " + LINK_FRAME_BYTES.value() + " are allowed";
+        return "invalid frame length " + Integer.toUnsignedLong(length) + "; from " + FrameCodec.PREFIX_BYTES + " to "
+                + LINK_FRAME_BYTES.value() + " bytes are allowed";
     }
 
     private boolean fill() throws IOException {

@@ -22,12 +22,13 @@ final class GroupTrust extends X509ExtendedTrustManager {
 
     private void check(X509Certificate[] chain) throws CertificateException {
         if (chain.length == 0 || !(chain[0].getPublicKey() instanceof ECPublicKey)) {
-            throw new CertificateException("the partner shows no certificate of a device");
+            throw new CertificateException("the remote peer presented no device certificate");
         }
         try {
             chain[0].verify(shared);
         } catch (GeneralSecurityException e) {
-            throw new CertificateException("the partner's certificate is not signed with our shared key", e);
+            throw new CertificateException(
+                    "the remote peer's certificate is not signed with this peer's shared key", e);
         }
     }
 

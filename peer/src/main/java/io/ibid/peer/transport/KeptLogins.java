@@ -61,9 +61,7 @@ final class KeptLogins {
                 }
             }
         } catch (MalformedException e) {
-            log.warn(
-                    "the logins that were kept cannot be read, so that somebody has to log in again: {}",
-                    e.getMessage());
+            log.warn("Cannot read the saved logins; a new login is needed: {}", e.getMessage());
         }
     }
 

@@ -85,10 +85,10 @@ final class LoginClient {
         try {
             body = Json.parse(bytes.toByteArray());
         } catch (MalformedException e) {
-            throw new IOException(status + " and no JSON");
+            throw new IOException(status + " and a body that is not JSON");
         }
         if (response.statusCode() == UNAUTHORIZED) {
-            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server refuses the login: " + reason(body));
+            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server rejected the login: " + reason(body));
         }
         if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
             throw new IOException(status + ": " + reason(body));

@@ -200,7 +200,7 @@ public final class Logins {
                 }
             }
             tried.reported = tried.failure;
-            return Objects.requireNonNullElse(tried.failure, "nobody has logged in there");
+            return Objects.requireNonNullElse(tried.failure, "not logged in to this server");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for a login", e);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkErrors {
     /** Whether a close arrives as the end of the stream or as a reset is a matter of timing, so both get this text. */
-    static final String CLOSED_BY_REMOTE = "closed by the partner";
+    static final String CLOSED_BY_REMOTE = "closed by the remote peer";
 
     private NetworkErrors() {}
 

@@ -48,7 +48,7 @@ public final class PublicPoint {
         try {
             return key(Curve.P256.getCurve().decodePoint(point), sameCurve.getParams());
         } catch (IllegalArgumentException | GeneralSecurityException e) {
-            throw new IbidException(ErrorCode.VALIDATION, "this is no public key of the curve P-256", e);
+            throw new IbidException(ErrorCode.VALIDATION, "the public key is not a point on the curve P-256", e);
         }
     }
 

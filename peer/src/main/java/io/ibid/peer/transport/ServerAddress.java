@@ -35,7 +35,7 @@ public record ServerAddress(URI uri) {
         String webSocket = switch (scheme) {
             case "http", "ws" -> "ws";
             case "https", "wss" -> "wss";
-            default -> throw invalid(text, "its scheme is not https, wss, http or ws", null);
+            default -> throw invalid(text, "the scheme must be https, wss, http or ws", null);
         };
         if (uri.getHost() == null) {
             String authority = uri.getRawAuthority();
@@ -49,7 +49,7 @@ public record ServerAddress(URI uri) {
                     null);
         }
         if (uri.getRawQuery() != null || uri.getRawFragment() != null || uri.getRawUserInfo() != null) {
-            throw invalid(text, "it may have a host, a port and a path, and nothing else", null);
+            throw invalid(text, "only a host, a port and a path are allowed", null);
         }
         String path = uri.getRawPath() == null ? "" : uri.getRawPath().replaceAll("/+$", "");
         String whole = path.endsWith(SYNC_PATH) ? path : path + SYNC_PATH;
@@ -74,7 +74,7 @@ public record ServerAddress(URI uri) {
         if (!isSecure() && !InetAddress.getByName(uri.getHost()).isLoopbackAddress()) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_TLS_REQUIRED,
-                    "a server on another machine is reached by https or wss only, not by " + this);
+                    "a server on another machine requires https or wss, but the URL is " + this);
         }
     }
 

@@ -114,6 +114,6 @@ final class SocketWire implements Wire {
     public @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
         return provenKey == null || Arrays.equals(provenKey, peerKey)
                 ? null
-                : "HELLO names another peer than the certificate of the connection";
+                : "the peer key in HELLO does not match the certificate of the connection";
     }
 }

@@ -64,7 +64,7 @@ public final class Tls {
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
-                    "the certificate of this device cannot be made: " + e.getMessage(),
+                    "cannot create the certificate of this device: " + e.getMessage(),
                     e);
         }
     }

@@ -234,7 +234,7 @@ public final class Transport implements Links, AutoCloseable {
             loop.execute(task);
             return true;
         } catch (RejectedExecutionException loopHasStopped) {
-            log.debug("an event of the network came after the end of the loop");
+            log.debug("ignored a network event after the event loop had stopped");
             return false;
         }
     }
@@ -334,7 +334,7 @@ public final class Transport implements Links, AutoCloseable {
             try {
                 server.close();
             } catch (IOException failed) {
-                log.warn("{}: the port does not close: {}", address, failed.getMessage());
+                log.warn("{}: cannot close the listening socket: {}", address, failed.getMessage());
             }
             try {
                 // The system frees the port only when the accepting thread has left it.

@@ -90,8 +90,8 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     public @Nullable CompletionStage<?> onBinary(WebSocket from, ByteBuffer data, boolean last) {
         int more = data.remaining();
         if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more)) {
-            events.add(
-                    new Event.End(new FrameException("a message of more than " + LINK_FRAME_BYTES.value() + " bytes")));
+            events.add(new Event.End(new FrameException(
+                    "a WebSocket message exceeds the limit of " + LINK_FRAME_BYTES.value() + " bytes")));
             from.abort();
             return null;
         }
@@ -104,7 +104,8 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
         }
         partial = new byte[0];
         if (all.length < FrameCodec.PREFIX_BYTES) {
-            events.add(new Event.End(new FrameException("a message of " + all.length + " bytes is no frame")));
+            events.add(new Event.End(
+                    new FrameException("a WebSocket message of " + all.length + " bytes is too short for a frame")));
             from.abort();
             return null;
         }
@@ -114,7 +115,7 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
-        events.add(new Event.End(new FrameException("a text message, where frames are binary")));
+        events.add(new Event.End(new FrameException("received a text message; sync frames must be binary")));
         from.abort();
         return null;
     }

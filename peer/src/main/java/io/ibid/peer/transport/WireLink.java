@@ -97,7 +97,7 @@ final class WireLink implements Link {
             return;
         }
         if (LINK_SEND_QUEUE_BYTES.isExceededBy(queuedBytes.addAndGet(frame.length))) {
-            cut("more than " + LINK_SEND_QUEUE_BYTES.value() + " bytes wait to be sent: the partner does not read");
+            cut("the send queue exceeds " + LINK_SEND_QUEUE_BYTES.value() + " bytes: the remote peer is not reading");
             return;
         }
         enqueue(new Outgoing(frame, compressible));
@@ -152,7 +152,7 @@ final class WireLink implements Link {
         try {
             wire.close();
         } catch (IOException notClosed) {
-            log.warn("{}: the connection does not close: {}", remoteAddress, notClosed.getMessage());
+            log.warn("{}: cannot close the connection: {}", remoteAddress, notClosed.getMessage());
         }
     }
 

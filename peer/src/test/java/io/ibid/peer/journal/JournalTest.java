@@ -157,7 +157,7 @@ class JournalTest {
         byte[] content = folder.content("journal-1.wal").now;
         for (int length : new int[] {0, 100, 8192, content.length - 1}) {
             folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
-            assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal has lost its end: it has " + length);
+            assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is truncated: it has " + length);
         }
         folder.delete("journal-1.wal");
         assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is missing");

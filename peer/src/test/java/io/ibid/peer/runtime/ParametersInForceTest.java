@@ -103,7 +103,7 @@ class ParametersInForceTest {
         run("ALTER SYSTEM RESET dql_statement_memory_mb");
         run("ALTER SYSTEM SET dql_total_memory_mb = 1");
         assertThat(refused(sort))
-                .hasMessageContaining("more memory than they may use together")
+                .hasMessageContaining("more memory than their shared limit")
                 .hasMessageContaining("dql_total_memory_mb");
         run("ALTER SYSTEM RESET ALL");
         assertThat(run(sort)).isNotEmpty();

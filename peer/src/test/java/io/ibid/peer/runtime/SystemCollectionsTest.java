@@ -162,7 +162,7 @@ class SystemCollectionsTest {
     void data_sync_info_is_about_devices_with_a_disk() {
         String statement = "SELECT * FROM system:data_sync_info";
         assertThat(refused(statement, Caller.SDK))
-                .isEqualTo("system:data_sync_info is not kept by a database in memory (line 1, column 1)");
+                .isEqualTo("system:data_sync_info is not available in an in-memory database (line 1, column 1)");
         reopen(false, new TreeMap<>());
         for (Caller caller : CALLERS) {
             assertThat(rows(statement, caller)).isEmpty();
@@ -170,7 +170,7 @@ class SystemCollectionsTest {
         reopen(true, new TreeMap<>());
         assertThat(rows(statement, Caller.SDK)).isEmpty();
         for (Caller caller : CALLERS.subList(1, 4)) {
-            assertThat(refused(statement, caller)).contains("is about a device and not answered by a server");
+            assertThat(refused(statement, caller)).contains("is not available on a server");
         }
     }
 

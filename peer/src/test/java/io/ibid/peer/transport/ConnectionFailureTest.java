@@ -131,7 +131,7 @@ class ConnectionFailureTest {
                                 device.sync().logins().login(ServerAddress.parse(server.url()), "provider", "token"))
                         .hasMessageContaining("the token has expired");
             }
-            assertReportedOnce(device, "the server refuses the login: the token has expired");
+            assertReportedOnce(device, "the server rejected the login: the token has expired");
         }
     }
 

@@ -100,13 +100,13 @@ class SharedKeyTest {
         assertThat(there.refusal(TestKeys.point(one), false, new byte[0])).isNull();
         assertThat(here.refusal(TestKeys.point(two), false, new byte[0])).isNull();
         assertThat(here.refusal(TestKeys.point(one), false, new byte[0]))
-                .isEqualTo("HELLO names another peer than the certificate of the connection");
+                .isEqualTo("the peer key in HELLO does not match the certificate of the connection");
         byte[] frame = new byte[100_000];
         frame[99_999] = 7;
         loop.execute(() -> there.send(frame, true));
         assertThat(accepted.frames.poll(60, TimeUnit.SECONDS)).isEqualTo(frame);
         loop.execute(() -> there.close("done"));
-        assertThat(accepted.end()).isEqualTo("closed by the partner");
+        assertThat(accepted.end()).isEqualTo("closed by the remote peer");
     }
 
     @Test

@@ -147,7 +147,7 @@ class TransportTest {
             pair.dialled().send(frame(900_000, false), true);
         });
         assertThat(next(pair.dialling().frames)).hasSize(500_000);
-        assertThat(next(pair.dialling().ends)).isEqualTo("closed by the partner");
+        assertThat(next(pair.dialling().ends)).isEqualTo("closed by the remote peer");
         assertThat(next(pair.accepting().ends)).isEqualTo("enough");
         assertThat(pair.dialling().frames).isEmpty();
         assertThat(pair.accepting().frames).isEmpty();
@@ -211,7 +211,7 @@ class TransportTest {
                     link.send(frame(LINK_FRAME_BYTES.intValue(), false), false);
                 }
             });
-            assertThat(next(accepting.ends)).contains("the partner does not read");
+            assertThat(next(accepting.ends)).contains("the remote peer is not reading");
             assertThat(lazy.isConnected()).isTrue();
         }
     }
@@ -294,7 +294,7 @@ class TransportTest {
         Recorder dialling = new Recorder();
         transport.dial("ws://127.0.0.1:1", dialling);
         transport.close();
-        assertThat(next(dialling.ends)).contains("nobody has logged in there");
+        assertThat(next(dialling.ends)).contains("not logged in to this server");
     }
 
     @Test

@@ -183,7 +183,7 @@ class TransportThresholdTest {
         try (Network network = new Network(production.with(LINK_SEND_QUEUE_BYTES, 1_000), null)) {
             Link link = network.connect();
             network.loop.execute(() -> link.send(new byte[1_001], false));
-            assertThat(network.near.reasons.take()).contains("does not read");
+            assertThat(network.near.reasons.take()).contains("is not reading");
         }
     }
 
@@ -244,7 +244,7 @@ class TransportThresholdTest {
             }
             try (Network network = new Network(production.with(LOGIN_WAIT_MS, 10), null)) {
                 network.transport.dial(server.url(), network.near);
-                assertThat(network.near.reasons.take()).isEqualTo("nobody has logged in there");
+                assertThat(network.near.reasons.take()).isEqualTo("not logged in to this server");
             }
             server.responses = MockServer.afterLogin(MockServer.response("403 Forbidden", ""));
             try (Network network = new Network(production, null)) {

@@ -96,7 +96,7 @@ final class DeviceTokens {
         try {
             token.sign(signer);
         } catch (JOSEException e) {
-            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "a token cannot be signed: " + e.getMessage(), e);
+            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "cannot sign a token: " + e.getMessage(), e);
         }
         return token.serialize();
     }

@@ -113,17 +113,18 @@ final class Login {
                     + "\" (set with --database)";
         }
         if (!provider.equals(Logins.DEVELOPMENT)) {
-            return "this server knows no provider \"" + provider + "\", only " + Logins.DEVELOPMENT;
+            return "unknown authentication provider \"" + provider + "\"; this server supports only "
+                    + Logins.DEVELOPMENT;
         }
         if (!isToken(text(asked, "token"))) {
-            return "the token is not the one of this server";
+            return "the token does not match the server's --dev-token";
         }
         if (!tokens.isChallenge(text(asked, "challenge"))) {
-            return "the challenge is not of this server, or older than a minute";
+            return "the challenge was not issued by this server, or is older than a minute";
         }
         return isSigned(text(asked, "challenge"), text(asked, "signature"), peerKey)
                 ? null
-                : "the signature of the challenge is not by the peer key";
+                : "the challenge is not signed with the peer key";
     }
 
     private boolean isToken(String token) {

@@ -101,7 +101,7 @@ final class SyncSocket implements WsListener, Wire {
     private void take(WsSession from, BufferData data, boolean last) {
         byte[] more = data.readBytes();
         if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more.length)) {
-            reject(from, "a message of more than " + LINK_FRAME_BYTES.value() + " bytes");
+            reject(from, "a WebSocket message exceeds the limit of " + LINK_FRAME_BYTES.value() + " bytes");
             return;
         }
         byte[] all = Arrays.copyOf(partial, partial.length + more.length);
@@ -111,7 +111,7 @@ final class SyncSocket implements WsListener, Wire {
         if (until != null && !clock.instant().isBefore(until)) {
             reject(from, "the login has expired");
         } else if (last && all.length < 2) {
-            reject(from, "a message of " + all.length + " bytes is no frame");
+            reject(from, "a WebSocket message of " + all.length + " bytes is too short for a frame");
         } else if (last) {
             put(all);
         }
@@ -119,7 +119,7 @@ final class SyncSocket implements WsListener, Wire {
 
     @Override
     public void onMessage(WsSession from, String text, boolean last) {
-        reject(from, "a text message, where frames are binary");
+        reject(from, "received a text message; sync frames must be binary");
         terminateIfClosed(from);
     }
 
@@ -275,13 +275,13 @@ final class SyncSocket implements WsListener, Wire {
     @Override
     public @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
         if (isServer) {
-            return "a server does not log in as a device";
+            return "a peer that logged in as a device announced itself as a server";
         }
         Instant until = tokens.validUntil(
                 new String(credential, StandardCharsets.US_ASCII),
                 PeerKey.of(peerKey).toString());
         if (until == null) {
-            return "the login is missing, expired or of another device";
+            return "the login is missing, has expired or belongs to another device";
         }
         validUntil = until;
         return null;

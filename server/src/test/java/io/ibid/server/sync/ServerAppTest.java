@@ -145,7 +145,7 @@ class ServerAppTest {
             DittoException refusal = refusals.poll(60, TimeUnit.SECONDS);
             assertThat(refusal).isInstanceOf(DittoException.AuthenticationException.class);
             assertThat(refusal.getCode()).isEqualTo("authentication/failed-to-authenticate");
-            assertThat(refusal).hasMessageContaining("the token is not the one of this server");
+            assertThat(refusal).hasMessageContaining("the token does not match the server's --dev-token");
             Thread.sleep(500);
             assertThat(tasksOfTheServer()).isZero();
             token.set("token");

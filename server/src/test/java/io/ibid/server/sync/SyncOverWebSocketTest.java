@@ -136,11 +136,11 @@ class SyncOverWebSocketTest {
     void a_wrong_token_is_refused_and_nothing_syncs() throws Exception {
         assertThatThrownBy(() -> device.sync().logins().login(address(), Logins.DEVELOPMENT, "wrong"))
                 .isInstanceOf(IbidException.class)
-                .hasMessage("the server refuses the login: the token is not the one of this server")
+                .hasMessage("the server rejected the login: the token does not match the server's --dev-token")
                 .extracting(e -> ((IbidException) e).code())
                 .isEqualTo(ErrorCode.AUTHENTICATION_FAILED);
         assertThatThrownBy(() -> device.sync().logins().login(address(), "my-provider", TOKEN))
-                .hasMessageContaining("knows no provider \"my-provider\"");
+                .hasMessageContaining("unknown authentication provider \"my-provider\"");
         device.sync().logins().use(address(), Logins.DEVELOPMENT, "wrong");
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         run(device, "INSERT INTO orders DOCUMENTS ({'_id': 'd'})");
@@ -194,10 +194,11 @@ class SyncOverWebSocketTest {
         WsSession connection = (WsSession) Proxy.newProxyInstance(
                 WsSession.class.getClassLoader(), new Class<?>[] {WsSession.class}, (proxy, method, arguments) -> null);
         assertThat(socket.refusal(key, false, new byte[0]))
-                .isEqualTo("the login is missing, expired or of another device");
+                .isEqualTo("the login is missing, has expired or belongs to another device");
         assertThat(socket.refusal(PeerKey.parse(server.peerKey()).bytes(), false, login))
-                .isEqualTo("the login is missing, expired or of another device");
-        assertThat(socket.refusal(key, true, login)).isEqualTo("a server does not log in as a device");
+                .isEqualTo("the login is missing, has expired or belongs to another device");
+        assertThat(socket.refusal(key, true, login))
+                .isEqualTo("a peer that logged in as a device announced itself as a server");
         assertThat(socket.refusal(key, false, login)).isNull();
         socket.onMessage(connection, BufferData.create(new byte[] {1, 2, 3}), true);
         assertThat(socket.read()).containsExactly(1, 2, 3);
@@ -284,13 +285,13 @@ class SyncOverWebSocketTest {
         assertThat(post("{'databaseID': 'shop', 'provider': '__playgroundProvider', 'token': 'open sesame'}"
                         .replace('\'', '"')))
                 .startsWith("401 ")
-                .contains("the challenge is not of this server");
+                .contains("the challenge was not issued by this server");
         String challenge = new DeviceTokens("shop", server.deviceKeys(), InstantSource.system()).challenge();
         assertThat(post(("{'appID': 'shop', 'provider': '__playgroundProvider', 'token': 'open sesame', 'challenge': '"
                                 + challenge + "', 'signature': 'AAAA', 'peerKey': '" + device.peerKey() + "'}")
                         .replace('\'', '"')))
                 .startsWith("401 ")
-                .contains("the signature of the challenge is not by the peer key");
+                .contains("the challenge is not signed with the peer key");
         HttpResponse<String> asked = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(url() + "/_ditto/auth/login"))
@@ -362,6 +363,6 @@ class SyncOverWebSocketTest {
                         .logins()
                         .login(ServerAddress.parse("http://192.0.2.1:4080"), Logins.DEVELOPMENT, TOKEN))
                 .isInstanceOf(IbidException.class)
-                .hasMessageContaining("reached by https or wss only");
+                .hasMessageContaining("requires https or wss");
     }
 }

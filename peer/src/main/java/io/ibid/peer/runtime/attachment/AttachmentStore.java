@@ -64,7 +64,7 @@ public final class AttachmentStore {
             throw notFound(file, "does not exist", e);
         } catch (AccessDeniedException e) {
             throw new IbidException(
-                    ErrorCode.STORE_ATTACHMENT_FILE_PERMISSION_DENIED, "The file " + file + " may not be read", e);
+                    ErrorCode.STORE_ATTACHMENT_FILE_PERMISSION_DENIED, "No permission to read the file " + file, e);
         } catch (IOException e) {
             throw failed(file + " cannot be read", e);
         }
@@ -100,12 +100,12 @@ public final class AttachmentStore {
             Attachments.Added added = await(done -> database.attachments().add(upload, done::complete));
             return switch (added) {
                 case Attachments.Added.Kept(Content content) -> held(content);
-                case Attachments.Added.Failed(Throwable cause) -> throw failed("The attachment cannot be kept", cause);
+                case Attachments.Added.Failed(Throwable cause) -> throw failed("Cannot store the attachment", cause);
             };
         } catch (IOException e) {
-            throw failed("The content of the attachment cannot be read", e);
+            throw failed("Cannot read the content of the attachment", e);
         } catch (IbidException e) {
-            throw e.code() == ErrorCode.STORE_BACKEND ? failed("The attachment cannot be kept", e) : e;
+            throw e.code() == ErrorCode.STORE_BACKEND ? failed("Cannot store the attachment", e) : e;
         } finally {
             calls.exit();
         }

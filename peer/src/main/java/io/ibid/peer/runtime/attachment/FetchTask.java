@@ -141,7 +141,7 @@ public final class FetchTask implements AutoCloseable {
         try {
             what.tell();
         } catch (Exception e) { // the application's
-            LOG.error("A handler of an attachment's fetch has thrown", e);
+            LOG.error("An attachment fetch handler threw an exception", e);
         }
     }
 

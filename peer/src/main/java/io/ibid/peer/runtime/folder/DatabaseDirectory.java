@@ -71,7 +71,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         Path store = path.resolve("ditto_store");
         if (residence.isMarked() && !Files.exists(store.resolve("CURRENT"))) {
             throw new IbidException(
-                    ErrorCode.STORE_CORRUPT, "the store " + store + " is gone, or its file CURRENT" + Damage.REMEDY);
+                    ErrorCode.STORE_CORRUPT, "the store " + store + " or its file CURRENT is missing" + Damage.REMEDY);
         }
         return Store.cached(new RocksStorage(store, options.profile()), memory);
     }
@@ -81,8 +81,8 @@ public final class DatabaseDirectory implements AutoCloseable {
         if (path.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
-                    "a database cannot lie in " + path
-                            + ": no emoji or other character beyond U+FFFF in its path, please");
+                    "cannot open a database in " + path
+                            + ": the path has an emoji or another character beyond U+FFFF; choose another folder");
         }
     }
 

@@ -52,8 +52,8 @@ public record DatabaseOptions(
         if (!ID.matcher(databaseId).matches() || RESERVED.contains(databaseId)) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "\"" + databaseId + "\" is no database id: it takes 1 to 64 letters, digits, _ and -,"
-                            + " and none of " + String.join(", ", new TreeSet<>(RESERVED)));
+                    "invalid database id \"" + databaseId + "\": use 1 to 64 letters, digits, _ and -, and none of "
+                            + String.join(", ", new TreeSet<>(RESERVED)));
         }
         if (UUID.matcher(databaseId).matches()) {
             databaseId = databaseId.toLowerCase(Locale.ROOT);

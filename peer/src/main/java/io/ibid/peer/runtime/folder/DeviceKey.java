@@ -101,7 +101,7 @@ public final class DeviceKey implements Signatures {
         return new IbidException(
                 ErrorCode.STORE_CORRUPT,
                 "The file " + file + " is damaged; restore the folder from a backup, or delete " + file.getParent()
-                        + ": the device then has another key and the same documents",
+                        + " to give the device a new key and keep its documents",
                 cause);
     }
 

@@ -88,7 +88,7 @@ final class DirectoryLock implements AutoCloseable {
         return new IbidException(
                 ErrorCode.STORE_DIRECTORY_LOCKED,
                 "The directory " + directory + " is in use by " + owner
-                        + "; a database is open in one process at a time");
+                        + "; only one process at a time can open a database");
     }
 
     private static @Nullable FileLock tryLock(RandomAccessFile content) throws IOException {

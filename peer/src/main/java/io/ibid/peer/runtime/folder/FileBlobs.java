@@ -35,7 +35,7 @@ final class FileBlobs implements Blobs {
 
     private Path file(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("\"" + name + "\" is no name of a blob");
+            throw new IllegalArgumentException("invalid blob name \"" + name + "\"");
         }
         return directory.resolve(name);
     }
@@ -140,7 +140,7 @@ final class FileBlobs implements Blobs {
                 }
             }
         } catch (IOException e) {
-            throw failure("Cannot tidy " + directory, e);
+            throw failure("Cannot clean up " + directory, e);
         }
     }
 
@@ -251,7 +251,7 @@ final class FileBlobs implements Blobs {
             try {
                 channel.force(true);
             } catch (IOException e) {
-                throw failure("Cannot sync " + partialFile(name), e);
+                throw failure("Cannot fsync " + partialFile(name), e);
             }
         }
 

@@ -87,7 +87,8 @@ final class FolderResidence implements Residence {
                 }
                 Trace trace = trace(file);
                 if (trace == null) {
-                    throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ", which was just made");
+                    throw new IbidException(
+                            ErrorCode.STORE_BACKEND, "Cannot read " + file + ", which was just created");
                 }
                 return name + " " + trace.born() + " " + trace.number() + " " + machine;
             }
@@ -104,7 +105,7 @@ final class FolderResidence implements Residence {
                 }
             }
         } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot clear up " + directory + ": " + e.getMessage(), e);
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot clean up " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -147,7 +148,9 @@ final class FolderResidence implements Residence {
                     }
                 } catch (IOException e) {
                     log.warn(
-                            "{} cannot be read, so a copy on another machine is not noticed: {}", file, e.getMessage());
+                            "Cannot read {}, so a copy of the database on another machine will not be detected: {}",
+                            file,
+                            e.getMessage());
                 }
             }
         }

@@ -85,7 +85,7 @@ final class FormatMarker {
         if (Files.exists(directory.resolve("ditto_store"))) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
-                    directory + " holds a store without the file " + FILE + "; it is not one of ours");
+                    directory + " has a store but no file " + FILE + ", so it is not an Ibid database");
         }
         DurableFile.write(file, (VERSION + "\n" + databaseId + "\n").getBytes(StandardCharsets.UTF_8), false);
     }

@@ -50,7 +50,7 @@ public final class Inspection {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
             }
-            LOG.warn("What a crash has interrupted cannot be finished: {}", e.getMessage());
+            LOG.warn("Crash recovery failed: {}", e.getMessage());
         }
     }
 }

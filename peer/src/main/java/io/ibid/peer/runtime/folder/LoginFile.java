@@ -21,7 +21,7 @@ public record LoginFile(Path file) implements LoginStore {
         try {
             return Files.readAllBytes(file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, so that somebody has to log in again: {}", file, e.getMessage());
+            LOG.warn("Cannot read the saved login in {}; a new login is needed: {}", file, e.getMessage());
             return null;
         }
     }
@@ -31,7 +31,7 @@ public record LoginFile(Path file) implements LoginStore {
         try {
             DurableFile.write(file, content, true);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written; the login ends with this process: {}", file, e.getMessage());
+            LOG.warn("Cannot save the login in {}; it lasts only until this process ends: {}", file, e.getMessage());
         }
     }
 }

@@ -96,7 +96,7 @@ public final class Salvage {
         if (!Files.isDirectory(store)) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
-                    "Cannot salvage " + folder + ": " + STORE + " is gone; restore it from a backup");
+                    "Cannot salvage " + folder + ": " + STORE + " is missing; restore it from a backup");
         }
     }
 

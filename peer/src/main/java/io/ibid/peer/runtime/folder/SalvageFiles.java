@@ -44,7 +44,8 @@ final class SalvageFiles implements SalvageReport, Closeable {
     @Override
     public void rescued(int collectionNumber, String collection, Value.Struct document) {
         Path file = directory.resolve("rescued-" + collectionNumber + ".jsonl");
-        rescues.add("the fields of dropped documents of " + collection + " are in " + file + ", for ./ibid import");
+        rescues.add("the fields of documents dropped from " + collection + " are in " + file
+                + "; ibid import can load them");
         try {
             Files.writeString(file, Json.write(document) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {

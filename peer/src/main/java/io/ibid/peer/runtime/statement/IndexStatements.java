@@ -81,8 +81,7 @@ public record IndexStatements(Database database, Loop loop, Limits limits) imple
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION, "The thread that waited for an index was interrupted", e);
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "Interrupted while waiting for an index to be built", e);
         }
     }
 }

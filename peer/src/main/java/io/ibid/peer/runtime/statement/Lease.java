@@ -64,6 +64,6 @@ final class Lease {
     private static IbidException expired() {
         return new IbidException(
                 ErrorCode.STORE_TRANSACTION_TIMEOUT,
-                "The transaction executed nothing for transaction_idle_timeout_seconds and was rolled back");
+                "The transaction was rolled back because it was idle for longer than transaction_idle_timeout_seconds");
     }
 }

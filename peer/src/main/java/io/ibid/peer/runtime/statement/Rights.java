@@ -20,18 +20,17 @@ public record Rights(boolean server, boolean inMemory) {
         if (statement.carries().isMutation()
                 && statement.systemCollections().contains(SUBSCRIPTIONS)
                 && (caller == Caller.HTTP_READWRITE || caller == Caller.HTTP_READONLY)) {
-            throw statement.refusal("what this peer subscribes to is changed with a key of the role admin");
+            throw statement.refusal("changing this peer's subscriptions needs a key of the role admin");
         }
         if (statement.isForServers() && !server) {
             throw statement.refusal("TOMBSTONE FROM is a statement of the Big Peer; use DELETE FROM");
         }
         if (statement.systemCollections().contains(DATA_SYNC_INFO)) {
             if (inMemory) {
-                throw statement.refusal("system:data_sync_info is not kept by a database in memory");
+                throw statement.refusal("system:data_sync_info is not available in an in-memory database");
             }
             if (server && caller.isRemote()) {
-                throw statement.refusal(
-                        "system:data_sync_info is about a device and not answered by a server; system:sync_peers is");
+                throw statement.refusal("system:data_sync_info is not available on a server; use system:sync_peers");
             }
         }
     }
@@ -56,7 +55,7 @@ public record Rights(boolean server, boolean inMemory) {
             }
             case SERVER -> {
                 if (kind != StatementKind.SELECT) {
-                    throw statement.refusal("a device answers SELECT, EXPLAIN SELECT and PROFILE SELECT");
+                    throw statement.refusal("a remote query must be SELECT, EXPLAIN SELECT or PROFILE SELECT");
                 }
             }
         }

@@ -42,7 +42,7 @@ final class StatementMemory {
         }
         long limit = configured == 0 ? work.shareBytes() : configured;
         throw refusal(
-                "The statements that run now need more memory than they may use together (" + (limit >> 20) + " MiB)",
+                "The running statements need more memory than their shared limit (" + (limit >> 20) + " MiB)",
                 heldBytes + bytes > limit,
                 "narrow the WHERE clause or add a LIMIT");
     }
@@ -63,8 +63,7 @@ final class StatementMemory {
             return;
         }
         throw refusal(
-                "The result needs more memory than the results of all statements may use together (" + (limit >> 20)
-                        + " MiB)",
+                "The result needs more memory than the limit that all results share (" + (limit >> 20) + " MiB)",
                 heldBytes + bytes > limit,
                 "select fewer fields or read it in pages with LIMIT");
     }

@@ -77,7 +77,7 @@ public final class ConnectionGate implements Links {
                                 new String(FrameReader.introduction(frame), StandardCharsets.UTF_8))
                         : null;
             } catch (IbidException e) {
-                log.debug("a first frame that is no greeting: {}", e.getMessage());
+                log.debug("the first frame is not a handshake: {}", e.getMessage());
                 return null;
             }
         }
@@ -121,7 +121,7 @@ public final class ConnectionGate implements Links {
             link.pauseReading();
             patience = timers.after(CONNECTION_APPROVAL_MS.startTimer(), () -> {
                 CONNECTION_APPROVAL_MS.expired();
-                answer(false, "the connection request handler did not answer");
+                answer(false, "the connection request handler did not respond");
             });
             question.ask(
                     peerKey,
@@ -142,7 +142,7 @@ public final class ConnectionGate implements Links {
                 link.resumeReading();
                 frames.forEach(session::received);
             } else {
-                log.info("{} ({}) is not connected with: {}", peerKey, link.remoteAddress(), why);
+                log.info("Rejected the connection with {} ({}): {}", peerKey, link.remoteAddress(), why);
                 link.close(why);
             }
             frames.clear();

@@ -52,8 +52,7 @@ public final class CommitWatch {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION, "The thread that waited for a commit was interrupted", e);
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "Interrupted while waiting for a commit", e);
         } finally {
             waiters.remove(waiter);
         }

@@ -129,7 +129,7 @@ class SalvageTest {
         Path journal = killedAfterInserts();
         cut(journal, 8192);
         assertCorrupt(journal);
-        assertThat(salvage().losses()).anyMatch(loss -> loss.contains("journal-1.wal has lost its end"));
+        assertThat(salvage().losses()).anyMatch(loss -> loss.contains("journal-1.wal is truncated"));
         List<String> rows = rows(ALL);
         assertThat(rows).hasSizeBetween(5, 16);
         assertThat(rows.getLast()).contains(":" + (rows.size() - 1) + ",");
@@ -172,7 +172,7 @@ class SalvageTest {
             FileTree.delete(store());
             Files.move(temporary.resolve("killed"), store());
             flipBit(store().resolve("journal-1.wal"), 10_000);
-            assertThat(salvage().losses()).anyMatch(loss -> loss.contains("bytes follow it"));
+            assertThat(salvage().losses()).anyMatch(loss -> loss.contains("of the journal onwards"));
             try (OpenDatabase database = open(folder())) {
                 assertThat(Folders.run(database, ALL)).hasSizeLessThan(40);
                 Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': 40, 'n': 2})");
