@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +105,7 @@ class DittoAttachmentTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 65_536, 262_144, 262_145, 3_000_000})
+    @Tag("slow")
     void what_goes_in_comes_out(int length) throws Exception {
         Ditto ditto = open("one");
         byte[] photo = bytes(length);
@@ -168,6 +170,7 @@ class DittoAttachmentTest {
     }
 
     @Test
+    @Tag("slow")
     void a_content_comes_from_the_other_peer_with_progress_and_is_there_after_a_restart() throws Exception {
         Ditto[] peers = pair();
         byte[] video = bytes(20_000_000);
@@ -255,6 +258,7 @@ class DittoAttachmentTest {
     }
 
     @Test
+    @Tag("slow")
     void a_fetch_ends_when_the_last_document_with_the_token_is_deleted() throws Exception {
         Ditto ditto = open("one");
         DittoAttachmentToken token =

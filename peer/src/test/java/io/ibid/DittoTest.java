@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ class DittoTest {
     }
 
     @Test
+    @Tag("slow")
     void failures_are_ditto_exceptions_with_codes() {
         assertThatThrownBy(() -> ditto.store.execute("SELEKT * FROM cars"))
                 .isInstanceOfSatisfying(

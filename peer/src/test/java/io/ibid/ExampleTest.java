@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class ExampleTest {
     }
 
     @Test
+    @Tag("slow")
     void the_example_prints_what_arrives_at_the_other_peer() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Path output = directory.resolve("output.txt");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RoundsTest {
@@ -24,6 +25,7 @@ final class RoundsTest {
     }
 
     @Test
+    @Tag("slow")
     void ours_goes_on_alone_until_the_compilers_rest() throws IOException, InterruptedException {
         List<String> turns = new ArrayList<>();
         Rounds.take(1, 1, Better.LOWER, List.of(slowly(side("a", turns)), slowly(side("b", turns))), 1);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class ServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void a_server_says_when_it_is_ready_answers_and_ends_cleanly() throws Exception {
         Process server =
                 start("serve", "--data", data(), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--api-key", KEY);
@@ -87,6 +89,7 @@ class ServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void a_folder_in_use_is_refused_and_its_user_lives_on() throws Exception {
         Process peer = start("peer", "--data", data(), "--http", "127.0.0.1:0", "--api-key", KEY);
         Matcher ready = READY.matcher(firstLine(peer));
@@ -100,6 +103,7 @@ class ServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void a_port_in_use_is_named() throws Exception {
         Process first =
                 start("serve", "--data", data(), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--api-key", KEY);

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulateCommandTest {
@@ -20,6 +21,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void a_seed_is_repeated_exactly() {
         assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();
         assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();
@@ -28,6 +30,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void a_broken_rule_is_noticed_and_the_seed_is_told() {
         assertThat(run("simulate", "--seeds", "1..100", "--break", "halfunit")).isEqualTo(1);
         assertThat(err.toString()).startsWith("error: seed ").contains("repeat it with ./ibid simulate --seed ");
@@ -41,6 +44,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void the_trace_of_a_storm_tells_what_it_strikes_at() {
         assertThat(run("simulate", "--seed", "137", "--storm", "--trace")).isZero();
 
@@ -56,6 +60,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void a_world_that_goes_wrong_is_shrunk() {
         assertThat(run("simulate", "--seed", "1", "--break", "halfunit", "--shrink"))
                 .isEqualTo(1);
@@ -63,6 +68,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void the_long_form_runs_many_seeds_and_one_world_of_many_peers_and_says_how_far_it_is() {
         assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
         assertThat(out.toString().lines())

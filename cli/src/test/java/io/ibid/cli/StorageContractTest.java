@@ -6,10 +6,12 @@ import io.ibid.simulation.contract.StorageContract;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The storage of production does what worlds rely on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
+@Tag("slow")
 class StorageContractTest {
     @TempDir
     private Path folder;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A subscription either works or is refused at the call, and none stops the sync of the others. */
+@Tag("slow")
 class LargeSubscriptionsTest {
     private static final String BY_IDS = "SELECT * FROM c WHERE _id IN :ids";
 
@@ -83,7 +84,6 @@ class LargeSubscriptionsTest {
     }
 
     @Test
-    @Tag("slow")
     void the_largest_subscriptions_sync_until_their_total_is_refused() throws Exception {
         int each = 26_000;
         insert(ids(3 * each - 5_000, 10_000));
@@ -105,7 +105,6 @@ class LargeSubscriptionsTest {
     }
 
     @Test
-    @Tag("slow")
     void thousands_of_subscriptions_sync_until_their_number_is_refused() throws Exception {
         String byId = "SELECT * FROM c WHERE _id = :id";
         insert(ids(4_090, 10));

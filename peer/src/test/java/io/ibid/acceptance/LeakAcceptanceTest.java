@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Instances that are closed leave nothing behind, counted by the system itself. */
 @Timeout(400)
+@Tag("slow")
 class LeakAcceptanceTest {
     private static final Path SELF = Path.of("/proc/self");
 

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -170,6 +171,7 @@ class LifecycleAcceptanceTest extends OneInstance {
 
     /** In a process of its own, as the folder of this one is none to write to. */
     @Test
+    @Tag("slow")
     void without_a_directory_of_its_own_a_database_lies_below_the_root_by_its_id() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -24,6 +24,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -82,6 +83,7 @@ class LoggerAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void files_rotate_at_a_megabyte_and_the_oldest_of_fifteen_goes() throws Exception {
         String line = "x".repeat(200_000);
         for (int i = 0; i < 90; i++) {
@@ -141,6 +143,7 @@ class LoggerAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void without_a_provider_lines_go_to_stderr_and_slf4j_does_not_complain() throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("logback") && !entry.contains("slf4j-jdk-platform-logging"))

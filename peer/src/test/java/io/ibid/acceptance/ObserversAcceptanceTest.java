@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void with_the_manual_signal_nothing_more_comes_until_it_is_given_and_twice_is_harmless() throws Exception {
         BlockingQueue<Runnable> signals = new LinkedBlockingQueue<>();
         ditto.store.registerObserver(ALL, (result, signalNext) -> {

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void peers_tell_of_themselves_and_of_those_behind_them() throws Exception {
         Ditto bar = peers.open("bar");
         Peers.connect(kitchen, bar);
@@ -131,6 +133,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void an_observer_is_called_soon_and_when_the_graph_changes_and_not_otherwise() throws Exception {
         List<DittoPresenceGraph> graphs = new CopyOnWriteArrayList<>();
         DittoPresenceObserver observer = till.getPresence().observe(graphs::add);
@@ -196,6 +199,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_connection_request_handler_allows_and_denies_in_both_directions() throws Exception {
         List<DittoConnectionRequest> requests = new CopyOnWriteArrayList<>();
         till.presence.setConnectionRequestHandler(request -> {
@@ -252,6 +256,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_handler_that_throws_or_does_not_answer_for_10_seconds_denies() throws Exception {
         till.presence.setConnectionRequestHandler(request -> {
             throw new IllegalStateException("the handler's own");
@@ -285,6 +290,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void disk_usage_is_the_tree_of_the_directory() throws Exception {
         var usage = till.diskUsage.getCurrent();
         assertThat(usage.getChildren().stream().map(item -> item.getPath()).toList())

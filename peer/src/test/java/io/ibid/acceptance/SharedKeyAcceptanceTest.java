@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small peers that share a key. */
 @Timeout(180)
+@Tag("slow")
 class SharedKeyAcceptanceTest {
     @TempDir
     Path directory;

@@ -12,18 +12,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** In a heap of 64 MiB, reads succeed where the answer is small and are refused by name where it is not. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SmallHeapReadsTest {
     @TempDir
     Path directory;
 
     @Test
-    @Tag("slow")
     void observers_of_large_documents() throws Exception {
         assertThat(run("observers")).contains("An observer's query failed").doesNotContain("listener failed");
     }
 
     @Test
-    @Tag("slow")
     void sorts_and_results_of_large_documents() throws Exception {
         run("sorts");
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Writes that are larger than the heap. Each runs in a process of its own with 64 MB. */
+@Tag("slow")
 class SmallHeapWritesAcceptanceTest {
     private static final int KILLED = 137;
     private static final int KB = 1_000;
@@ -50,7 +51,6 @@ class SmallHeapWritesAcceptanceTest {
     }
 
     @Test
-    @Tag("slow")
     void a_transaction_writes_more_than_the_heap_holds_twice() throws Exception {
         assertExits(Scenario.DOCUMENTS_WRITTEN_TWICE, 0);
     }

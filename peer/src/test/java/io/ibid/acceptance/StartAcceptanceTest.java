@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -142,6 +143,7 @@ class StartAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void nothing_moves_before_start_stop_pauses_and_the_next_start_goes_on() throws Exception {
         Ditto other = peers.open("b");
         Peers.connect(ditto, other);

@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_evicted_under_a_subscription_comes_back_and_after_its_end_stays_away() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         Peers.insert(supplier, "cars", Map.of("_id", 1));
@@ -110,6 +112,7 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
+    @Tag("slow")
     void documents_travel_over_a_peer_only_if_it_subscribes_too() throws Exception {
         Ditto far = peers.open("far");
         Peers.connect(ditto, far);

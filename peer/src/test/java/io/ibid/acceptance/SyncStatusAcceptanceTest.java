@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
         + "a callback every 500 ms; commit id comparison; status flips quickly after peer loss (better "
         + "than 73 s).")
 @Timeout(180)
+@Tag("slow")
 class SyncStatusAcceptanceTest {
     @TempDir
     Path directory;

@@ -213,6 +213,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void a_function_that_never_ends_is_rolled_back_and_lets_others_write() throws Exception {
         ditto.store.execute("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
         CompletionStage<DittoTransaction.Result<Integer>> endless = ditto.getStore()

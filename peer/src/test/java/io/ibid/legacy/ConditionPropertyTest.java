@@ -9,11 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generated conditions over generated documents select what they mean, with and without an index. */
+@Tag("slow")
 class ConditionPropertyTest {
     private static final int WORLDS = Boolean.getBoolean("ibid.long") ? 200 : 4;
     private static final int DOCUMENTS = 60;

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ class LiveQueryTest {
     }
 
     @Test
+    @Tag("slow")
     void initial_comes_before_every_update_however_much_is_written_meanwhile() throws Exception {
         Thread writer = Thread.ofPlatform().start(() -> {
             for (int i = 0; i < 300; i++) {
@@ -126,6 +128,7 @@ class LiveQueryTest {
     }
 
     @Test
+    @Tag("slow")
     void the_events_turn_every_list_into_the_next_one() throws Exception {
         observe(cars.find("rank > 2")
                 .sort("rank", DittoSortDirection.Descending)
@@ -180,6 +183,7 @@ class LiveQueryTest {
     }
 
     @Test
+    @Tag("slow")
     void with_the_signal_nothing_comes_before_it_and_then_the_newest_state() throws Exception {
         BlockingQueue<DittoSignalNextCallback> signals = new LinkedBlockingQueue<>();
         DittoLiveQuery live = cars.findAll().observeLocalWithNextSignal((documents, event, signalNext) -> {
@@ -237,6 +241,7 @@ class LiveQueryTest {
     }
 
     @Test
+    @Tag("slow")
     void collections_are_observed() throws Exception {
         BlockingQueue<DittoCollectionsEvent> events = new LinkedBlockingQueue<>();
         ditto.store.collections().observeLocal(events::add);

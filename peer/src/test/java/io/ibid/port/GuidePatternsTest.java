@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class GuidePatternsTest {
 
     @Test
     @SuppressWarnings("unchecked")
+    @Tag("slow")
     void sync_info_is_observed_every_half_second() throws Exception {
         String partner = connectPartner();
         List<Long> calls = new CopyOnWriteArrayList<>();

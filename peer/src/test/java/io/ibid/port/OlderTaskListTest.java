@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ class OlderTaskListTest {
     }
 
     @Test
+    @Tag("slow")
     void a_task_list_of_version_4_works_with_other_imports() throws Exception {
         initDitto();
         assertThat(shown.poll(60, TimeUnit.SECONDS)).isEmpty();

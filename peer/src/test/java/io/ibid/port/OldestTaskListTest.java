@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application from before DQL as they are written in Java: classes for callbacks, fields for what documents and events have. */
+@Tag("slow")
 class OldestTaskListTest {
     @TempDir
     File directory;

@@ -26,10 +26,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server application as they are written for version 5 of the original: a manager that owns the instance, and a repository with stages. */
+@Tag("slow")
 class TaskBoardTest {
     @TempDir
     File directory;

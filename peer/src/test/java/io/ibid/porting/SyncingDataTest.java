@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,6 +187,7 @@ class SyncingDataTest {
     }
 
     @Test
+    @Tag("slow")
     void soft_deleted_notes_are_evicted_once_a_week() throws Exception {
         DittoCollection notes = ditto.collection("notes");
         subscription = notes.find("isDeleted == false").subscribe();
@@ -297,6 +299,7 @@ class SyncingDataTest {
     }
 
     @Test
+    @Tag("slow")
     void increments_of_two_peers_add_up_and_each_sees_the_other() throws Exception {
         BlockingQueue<List<DittoRemotePeer>> peers = new LinkedBlockingQueue<>();
         DittoPeersObserver observer = ditto.observePeers(peers::add);

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Accessors of every kind, numbers at the ends of their ranges, tags, big integers, and the objects of an application. */
@@ -203,6 +204,7 @@ class CborKindsTest {
     }
 
     @Test
+    @Tag("slow")
     void what_a_class_does_not_know_is_left_out_and_what_does_not_fit_is_named() throws Exception {
         assertThat(DittoCborSerializable.fromJsonString("{\"_id\":\"1\",\"kw\":3}")
                         .as(Engine.class)

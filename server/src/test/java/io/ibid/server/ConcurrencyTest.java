@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class ConcurrencyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_that_gets_no_thread_in_time_is_408_and_never_runs() throws Exception {
         try (TestServer server = new TestServer(directory, TestServer.limits(Duration.ofMillis(600), 1, 8))) {
             CompletableFuture<HttpResponse<String>> running =
@@ -90,6 +92,7 @@ final class ConcurrencyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_server_that_stops_asks_its_statements_to_end() throws Exception {
         TestServer server = new TestServer(directory, TestServer.limits(Duration.ofSeconds(20), 2, 1));
         CompletableFuture<HttpResponse<String>> running =

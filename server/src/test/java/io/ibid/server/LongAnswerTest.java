@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ final class LongAnswerTest {
     }
 
     @Test
+    @Tag("slow")
     void a_reader_that_goes_away_in_the_middle_harms_nobody() throws Exception {
         for (int i = 0; i < 20; i++) {
             try (Socket socket = send("ROWS 3500 1000")) {
@@ -94,6 +96,7 @@ final class LongAnswerTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_goes_on_while_its_client_waits() throws Exception {
         try (Socket socket = send("HOLD")) {
             assertThat(server.database.begun.await(5, TimeUnit.SECONDS)).isTrue();
@@ -106,6 +109,7 @@ final class LongAnswerTest {
     }
 
     @Test
+    @Tag("slow")
     void a_client_uses_its_connection_again_after_short_statements_and_gets_another_after_long_ones() throws Exception {
         assertThat(server.execute("ROWS 1 1").headers().firstValue("Connection"))
                 .contains("keep-alive");

@@ -14,6 +14,7 @@ import io.ibid.simulation.scenario.Scenarios;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ class AbsenceTest extends SessionScene {
 
     /** Nothing that was written is missing in the end, and nothing that was deleted is back. */
     @Test
+    @Tag("slow")
     void who_meets_the_server_within_its_month_loses_nothing_and_brings_nothing_back() {
         for (long seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

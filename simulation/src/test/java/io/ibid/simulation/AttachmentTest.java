@@ -18,6 +18,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,7 @@ class AttachmentTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void a_fetch_goes_on_after_a_death_where_it_was_saved(boolean isPowerCut) {
         SimulatedPeer has = scene.peer();
         SimulatedPeer wants = scene.peer(has);

@@ -14,6 +14,7 @@ import io.ibid.simulation.scenario.WorldPlan;
 import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was shown without something that it depends on is counted when that comes at last, and nothing else is. */
@@ -66,6 +67,7 @@ class CausalGapsTest extends SessionScene {
 
     /** With all that goes wrong in worlds, but for clocks. */
     @Test
+    @Tag("slow")
     void worlds_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
         int worlds = Boolean.getBoolean("ibid.long") ? 300 : 30;

@@ -8,6 +8,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A partner that shows an older version than ours gets ours, even if the link or the process dies between. */
@@ -96,6 +97,7 @@ class EchoTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void any_number_of_stale_copies_is_repaired_in_one_session() {
         List<String> ids = ids(21_000);
         SimulatedPeer friend = friendWithStaleCopies(ids);
@@ -107,6 +109,7 @@ class EchoTest extends SessionScene {
 
     /** Those that the device has evicted cannot be sent, and hold up nothing. */
     @Test
+    @Tag("slow")
     void any_number_of_stale_copies_is_repaired_after_a_restart() {
         List<String> ids = ids(12_000);
         SimulatedPeer friend = friendWithStaleCopies(ids);

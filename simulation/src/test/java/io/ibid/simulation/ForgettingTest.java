@@ -6,6 +6,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tombstones that nobody needs any more, over days of virtual time. */
@@ -24,6 +25,7 @@ class ForgettingTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_small_peer_forgets_a_deletion_after_a_week_and_its_server_after_a_month() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));
@@ -38,6 +40,7 @@ class ForgettingTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_deletion_that_the_server_has_not_heard_of_is_kept_until_it_has() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));
@@ -75,6 +78,7 @@ class ForgettingTest extends SessionScene {
 
     /** Its partner has forgotten the deletion and takes the old document for a new one; but the server has not. */
     @Test
+    @Tag("slow")
     void who_was_away_too_long_hears_of_a_deletion_by_way_of_the_server() {
         server = lab.peer(true);
         device = lab.peer(false);
@@ -98,6 +102,7 @@ class ForgettingTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void the_time_of_a_server_counts_where_the_device_would_keep_tombstones_longer() {
         connect();
         set(device, "tombstone_ttl_hours", Value.of(100_000));
@@ -125,6 +130,7 @@ class ForgettingTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_tombstone_that_a_scope_keeps_from_the_server_is_kept_although_the_server_has_acknowledged_later_commits() {
         connect();
         set(
@@ -144,6 +150,7 @@ class ForgettingTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_device_that_has_met_a_server_once_forgets_nothing_without_it_even_after_a_restart() {
         connect();
         lab.run(70_000); // until it is written down that there is a server

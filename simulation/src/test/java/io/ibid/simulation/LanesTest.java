@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class LanesTest extends SessionScene {
     /** To a server, which takes everything, and to a peer that subscribes to both collections. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void changes_arrive_while_a_large_collection_comes_that_a_scope_kept_away(boolean isServer) {
         slowly();
         device = lab.peer(isServer);

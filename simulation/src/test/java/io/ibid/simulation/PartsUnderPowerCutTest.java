@@ -29,9 +29,11 @@ import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The power goes at every moment of a change that is written in parts: afterwards there is all of it, or nothing. */
+@Tag("slow")
 class PartsUnderPowerCutTest {
 
     private static final StoreId SUPPLIER = new StoreId(3, 4);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two peers who have never met, or have lost their place, and have much in common all the same. */
@@ -109,6 +110,7 @@ class ReconcileTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void of_many_documents_only_those_that_differ_are_sent() {
         twoCopies(3_000, CARS);
         lab.start(friend, List.of(), CARS);
@@ -204,6 +206,7 @@ class ReconcileTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_query_cancelled_in_the_middle_of_it_does_no_harm() {
         twoCopies(2_000, CARS);
         lab.start(friend, List.of(), CARS);

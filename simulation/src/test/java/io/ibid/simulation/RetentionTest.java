@@ -7,6 +7,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partners that stay away for a month: nothing is kept about them, and nothing is lost when they come back. */
@@ -102,6 +103,7 @@ class RetentionTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_partner_that_is_connected_all_the_time_is_not_forgotten() {
         connect();
         set(device, "peer_state_retention_days", Value.of(2));
@@ -113,6 +115,7 @@ class RetentionTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_supplier_that_never_comes_back_holds_back_no_evictions() {
         connect();
         set(device, "peer_state_retention_days", Value.of(4));
@@ -137,6 +140,7 @@ class RetentionTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_deletion_waits_for_a_server_although_the_server_itself_is_forgotten() {
         connect();
         set(device, "peer_state_retention_days", Value.of(10));

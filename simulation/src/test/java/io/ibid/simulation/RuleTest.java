@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /** The tests of the tests: a world in which one rule is left out must be found out, and only because it is left out. */
+@Tag("slow")
 class RuleTest {
     private static final int SEEDS = 100;
 

@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -231,6 +232,7 @@ class ScopeTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_deletion_that_the_server_never_gets_is_not_forgotten() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));

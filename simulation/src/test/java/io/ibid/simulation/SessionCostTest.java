@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a session costs, in bytes, round trips and waiting. */
@@ -110,6 +111,7 @@ class SessionCostTest extends SessionScene {
     }
 
     @Test
+    @Tag("slow")
     void a_hundred_changes_cost_about_sixty_bytes_each_in_a_new_session() {
         connect();
         insertCars(server, 10_000);

@@ -40,6 +40,7 @@ class WorldTest {
     }
 
     @Test
+    @Tag("slow")
     void two_hundred_worlds_keep_every_promise_and_a_seed_is_one_run() {
         List<World.Report> reports = run(0, 199);
         assertThat(reports).extracting(World.Report::traceHash).doesNotHaveDuplicates();
@@ -73,11 +74,13 @@ class WorldTest {
 
     /** {@link SyncThresholdTest} has the storms. */
     @Test
+    @Tag("slow")
     void worlds_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
         run(0, 29, Climate.USUAL.tiny());
     }
 
     @Test
+    @Tag("slow")
     void a_hundred_storms_break_no_promise() {
         run(0, 99, Climate.STORMY);
     }
@@ -85,6 +88,7 @@ class WorldTest {
     /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. */
     @ParameterizedTest
     @ValueSource(longs = {299, 388, 733, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
+    @Tag("slow")
     void what_a_storm_once_broke_stays_mended(long seed) {
         run(seed, seed, Climate.STORMY);
     }
@@ -105,6 +109,7 @@ class WorldTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770})
+    @Tag("slow")
     void storms_with_tiny_thresholds_stay_fixed(long seed) {
         run(seed, seed, Climate.STORMY.tiny());
     }

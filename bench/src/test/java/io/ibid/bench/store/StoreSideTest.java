@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ final class StoreSideTest {
     }
 
     @Test
+    @Tag("slow")
     void a_row_gives_one_line_for_each_reference() throws IOException, InterruptedException {
         WorkBenchmark row = new WorkBenchmark(
                 "store/test", Profile.SMALL, settings -> new StoreWork.Select(2, 500, 500), 0.7, null);

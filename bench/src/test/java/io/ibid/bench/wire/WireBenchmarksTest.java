@@ -8,6 +8,7 @@ import io.ibid.bench.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,16 +43,19 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void a_return_is_timed_for_each_change() throws Exception {
         assertThat(value(new ReturnBenchmark("wire/test", 1_000))).isPositive();
     }
 
     @Test
+    @Tag("slow")
     void what_a_partner_looks_through_is_timed_for_each_change() throws Exception {
         assertThat(value(new ScanBenchmark("wire/test", 1_000))).isPositive();
     }
 
     @Test
+    @Tag("slow")
     void a_first_contact_is_timed_until_both_know_that_they_are_equal() throws Exception {
         List<Measurement> lines = new EqualSetsBenchmark("wire/test", 500, 0).run(settings());
         assertThat(lines).extracting(Measurement::unit).containsExactly("docs/s", "B");
@@ -69,6 +73,7 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void every_document_travels_once_to_each_peer_at_the_least() throws Exception {
         assertThat(value(new MeshBenchmark("wire/test", 5, 10))).isGreaterThan(1);
     }
@@ -87,6 +92,7 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void updates_go_through_one_link_and_documents_to_a_crowd() throws Exception {
         assertThat(value(new SustainedBenchmark("wire/test", 2, 1))).isGreaterThan(50);
         assertThat(value(new CrowdBenchmark("wire/test", 3, 20))).isGreaterThan(20);

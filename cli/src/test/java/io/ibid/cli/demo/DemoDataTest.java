@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The documents that the demo shows are what their origin file says. */
@@ -31,6 +32,7 @@ class DemoDataTest {
     }
 
     @Test
+    @Tag("slow")
     void it_has_thousands_of_nested_documents_with_ids_that_differ() throws IOException {
         List<Value.Struct> documents;
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes("web-features.jsonl.gz")))) {

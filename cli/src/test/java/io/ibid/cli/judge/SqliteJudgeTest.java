@@ -26,12 +26,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** A database by other people, asked the same over the same real documents with nested arrays and objects, answers the same rows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class SqliteJudgeTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
     private static final int STATEMENTS = LONG ? 50_000 : 2_500;

@@ -19,10 +19,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a server in a process of its own does with input that it must refuse, while a peer is connected to it. */
+@Tag("slow")
 class BadInputTest {
     private static final int MIB = 1 << 20;
 

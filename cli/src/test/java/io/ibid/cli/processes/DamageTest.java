@@ -9,10 +9,12 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that a disk, or somebody, has changed: what is damaged is named, and what is not damaged is served. */
+@Tag("slow")
 class DamageTest {
     private static final int DOCUMENTS = 40;
     private static final String NEEDLE = "needle-in-the-haystack";

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first command that anybody runs. */
+@Tag("slow")
 class DemoTest {
     @TempDir
     private Path folder;
 
     @Test
-    @Tag("slow")
     void a_server_and_three_peers_agree_after_all_that_happens_to_them() throws Exception {
         Child.Ended demo = Child.run(folder, Duration.ofMinutes(5), "demo", "--once");
         assertThat(demo.code()).as(demo.out() + demo.err()).isZero();

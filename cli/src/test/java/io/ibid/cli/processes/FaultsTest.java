@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Links, disks and clocks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class FaultsTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final String THINGS = "things";

@@ -13,10 +13,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ibid import} at one end of a chain of processes; each of its batches is a transaction. */
+@Tag("slow")
 class ImportOverHopsTest {
     private static final int DOCUMENTS = 5_000;
     private static final long BATCH = 500;

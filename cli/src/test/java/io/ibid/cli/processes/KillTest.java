@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * arrive. Only then it is killed; what it had in memory is as lost as if the two signals were one. A moment at which nothing was under
  * way does not count and the process goes on.
  */
+@Tag("slow")
 class KillTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 50 : 10;
     private static final int WRITERS = 3;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Statements that write more than one batch, and more than fits into memory, in a server with a heap of 256 MiB. */
+@Tag("slow")
 class LargeChangeTest {
     private static final int DELETED = 1_000_000;
     private static final int DOWNLOADED = 150_000;

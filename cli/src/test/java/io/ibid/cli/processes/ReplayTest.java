@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Some orders of iteration are salted anew in each JVM, so a run that is repeated within one proves too little. */
+@Tag("slow")
 class ReplayTest {
     @TempDir
     private Path folder;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a peer tells of its partners, while these come, fall behind and vanish. */
 @Timeout(300)
+@Tag("slow")
 class StatusTest {
     private static final String INFO = "SELECT * FROM system:data_sync_info";
     private static final String PEERS = "SELECT * FROM system:sync_peers";

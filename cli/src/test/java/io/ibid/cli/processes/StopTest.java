@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SIGTERM, as service managers, terminals and containers send it. */
+@Tag("slow")
 class StopTest {
     private static final int WRITERS = 3;
     private static final int ACKNOWLEDGED_MIN = 10;

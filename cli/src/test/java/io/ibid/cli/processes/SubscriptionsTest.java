@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a running peer asks for is changed from outside, and only what it asks for comes. */
 @Timeout(300)
+@Tag("slow")
 class SubscriptionsTest {
     private static final int ORDERS = 400;
     private static final int ORDER_BYTES = 300;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,6 +177,7 @@ class PromptTest {
     }
 
     @Test
+    @Tag("slow")
     void what_was_entered_is_there_the_next_time_and_only_for_its_owner() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             typist.enter("SELECT 'remember me' AS x");

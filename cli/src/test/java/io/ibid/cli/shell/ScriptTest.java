@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +160,7 @@ class ScriptTest {
     }
 
     @Test
+    @Tag("slow")
     void what_there_is_can_be_looked_over() {
         String input = """
                 INSERT INTO cars DOCUMENTS ({'_id': 1, 'kw': 90}), ({'_id': 2, 'kw': 'many', 'tags': []});

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -103,6 +104,7 @@ class BlobCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void no_bytes_make_it_throw_anything_else() {
         Random random = new Random(7);
         int refused = 0;

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeltaCodecTest {
@@ -214,6 +215,7 @@ class DeltaCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void damaged_deltas_are_malformed_or_have_one_encoding_and_merge() {
         List<byte[]> pool = randomDeltas().stream().map(DeltaCodec::encode).toList();
         List<Delta> deltas = randomDeltas();

@@ -12,6 +12,7 @@ import io.ibid.core.threshold.Tuning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ public class LiveOracleTest {
 
     /** Small thresholds and at times a small heap, so that everything happens that is rare in practice. */
     @Test
+    @Tag("slow")
     void an_observer_has_what_its_query_answers() {
         int deliveries = 0;
         int kept = 0;

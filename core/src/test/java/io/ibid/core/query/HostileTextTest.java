@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Any text gives a result or an error with a place, in bounded time and memory; and the fuzzer that says so finds planted defects. */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
 class HostileTextTest {
 
     private static final Set<String> WAYS =

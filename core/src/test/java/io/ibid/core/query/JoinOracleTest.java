@@ -21,9 +21,11 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Joins by whatever indexes there are give the rows of joins by none; a join that none serves is refused. */
+@Tag("slow")
 public class JoinOracleTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 30_000;
     private static final int STATEMENTS_PER_STORE = 50;

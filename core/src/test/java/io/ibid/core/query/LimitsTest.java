@@ -18,6 +18,7 @@ import io.ibid.core.value.Value;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Time and memory of one statement. */
@@ -191,6 +192,7 @@ class LimitsTest {
 
     /** Each level holds the one before it twice; nobody can go through all of the fortieth. */
     @Test
+    @Tag("slow")
     void a_value_that_doubles_with_every_level_is_refused() {
         for (String innermost : List.of(
                 "array_length(ARRAY q FOR q IN v40 END) = 1",
@@ -270,6 +272,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void nested_comprehensions_cannot_exhaust_memory() {
         String range = "date_range(0, 10000, 'ms', 1)";
         assertThatThrownBy(() -> run(

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
  * Generated mutations on the real store, with its real indexes, do to the documents what the reference says, answer what it says, and
  * what is then selected by whatever index is what a naive evaluator finds in a naive store.
  */
+@Tag("slow")
 public class MutationOracleTest {
     private static final int STORES = Boolean.getBoolean("ibid.long") ? 20_000 : 500;
     private static final int STATEMENTS_PER_STORE = 20;

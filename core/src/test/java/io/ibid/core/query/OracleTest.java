@@ -13,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * The engine and the naive evaluator give the same rows for generated SELECTs over generated documents, whatever indexes there are and
  * whatever is made of them.
  */
+@Tag("slow")
 public class OracleTest {
     private static final int CASES = Boolean.getBoolean("ibid.long") ? 5_000_000 : 70_000;
     private static final int LEAST = 100;

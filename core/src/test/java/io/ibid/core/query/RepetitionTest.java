@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * Whatever a statement may have many of, ten thousand times. Random texts are too short to find a plan, a row or an error that takes time by the
  * square; here that would be minutes.
  */
+@Tag("slow")
 class RepetitionTest {
     private static final int TIMES = 10_000;
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -13,6 +13,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random statements over odd documents: every one gives a result or an error of ours. */
@@ -20,6 +21,7 @@ class StatementFuzzTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 2_000_000 : 40_000;
 
     @Test
+    @Tag("slow")
     void any_statement_gives_a_result_or_an_error_with_a_code() {
         Value.Struct arguments = (Value.Struct)
                 Json.parse(

@@ -12,6 +12,7 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applying is a function: the same changes give the same bytes, on every replica, however they were decided. */
@@ -50,6 +51,7 @@ class ApplyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_list_of_changes_applied_twice_gives_equal_states() {
         for (int seed = 0; seed < 60; seed++) {
             Workload workload = new Workload(seed);

@@ -35,6 +35,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which entries a document has, and what a write does to them. */
@@ -219,6 +220,7 @@ class IndexEntriesTest {
     }
 
     @Test
+    @Tag("slow")
     void documents_whose_keys_begin_alike_for_a_thousand_bytes_are_sorted_in_bounded_memory() {
         try (TestStore store = new TestStore(1)) {
             IndexShape byText = store.createIndex("t", true, "-t", "u");

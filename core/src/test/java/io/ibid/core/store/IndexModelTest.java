@@ -14,9 +14,11 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Indexes through everything that happens to a store: they say what the documents say, for every statement. */
+@Tag("slow")
 public class IndexModelTest {
 
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 5_000 : 150;

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A transaction that is larger than memory: nobody notices. */
@@ -81,6 +82,7 @@ class SpillTest {
     }
 
     @Test
+    @Tag("slow")
     void statements_see_and_write_the_same_when_everything_is_put_on_disk_after_each() {
         for (int seed = 0; seed < 50; seed++) {
             try (TestStore kept = new TestStore(1);

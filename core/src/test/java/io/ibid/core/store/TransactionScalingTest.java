@@ -13,6 +13,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.value.Value;
 import java.lang.management.ManagementFactory;
 import java.util.function.IntToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class TransactionScalingTest {
                 "EVICT FROM cars WHERE k = :i",
                 "INSERT INTO cars SELECT COUNT(*) AS n FROM cars"
             })
+    @Tag("slow")
     void statements_in_one_transaction(String text) {
         Statement statement = prepare(text);
         for (long keptBytes : new long[] {NEVER_SPILLS, 5_000}) {

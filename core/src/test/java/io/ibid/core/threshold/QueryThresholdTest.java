@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Reads give the same results on both sides of every tunable threshold, and every limit is enforced where it is declared. */
+@Tag("slow")
 class QueryThresholdTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 24;
 
@@ -43,7 +44,6 @@ class QueryThresholdTest {
     private final Dql dql = new Dql().with("c", "[{\"_id\":1,\"n\":1},{\"_id\":2,\"n\":2},{\"_id\":3,\"n\":3}]");
 
     @Test
-    @Tag("slow")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void both_sides_of_every_threshold_are_right() {
         for (int seed = 0; seed < SEEDS; seed++) {

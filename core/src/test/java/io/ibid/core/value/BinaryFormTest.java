@@ -123,6 +123,7 @@ class BinaryFormTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("slow")
     void containers_of_every_size_work() {
         for (int count : new int[] {0, 1, 12, 13, 100, 255, 256, 2000, 2001, 70_000}) {
             for (int width : new int[] {0, 1, 30, 3000}) {
@@ -268,6 +269,7 @@ class BinaryFormTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("slow")
     void damaged_bytes_lead_to_a_malformed_exception_and_nothing_else() {
         ValueGenerator choices = new ValueGenerator(65);
         byte[] typed = Arrays.copyOfRange(writtenTyped(), 0, writtenTyped().length);

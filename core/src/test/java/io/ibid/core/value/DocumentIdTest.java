@@ -7,6 +7,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DocumentIdTest {
@@ -80,6 +81,7 @@ class DocumentIdTest {
     }
 
     @Test
+    @Tag("slow")
     void decoding_one_is_total() {
         Fuzzing.total(42, g -> g.documentId().bytes(), bytes -> {
             DocumentId id = DocumentId.ofBytes(bytes);

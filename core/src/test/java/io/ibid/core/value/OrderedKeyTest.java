@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OrderedKeyTest {
@@ -151,6 +152,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_accepted_is_written_the_same_way() {
         Fuzzing.total(36, g -> OrderedKey.encode(g.anyValue()), bytes -> {
             ByteReader in = new ByteReader(bytes);

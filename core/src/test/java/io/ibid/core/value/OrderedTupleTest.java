@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OrderedTupleTest {
@@ -148,6 +149,7 @@ class OrderedTupleTest {
     }
 
     @Test
+    @Tag("slow")
     void damaged_keys_are_refused() {
         Fuzzing.total(
                 5,

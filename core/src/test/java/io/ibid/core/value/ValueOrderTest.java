@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ValueOrderTest {
@@ -65,6 +66,7 @@ class ValueOrderTest {
     }
 
     @Test
+    @Tag("slow")
     void it_is_a_total_order() {
         ValueGenerator generator = new ValueGenerator(22);
         List<Value> values = new ArrayList<>();

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>An unpacked folder is a copy, so the store treats it as restored from a backup.
  */
 @Timeout(180)
+@Tag("slow")
 class StoredFoldersTest {
     @TempDir
     private Path folder;

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -308,6 +309,7 @@ class HostilePeersTest {
     }
 
     @Test
+    @Tag("slow")
     void whoever_was_cut_is_kept_away_longer_each_time_and_can_read_why() throws Exception {
         long last = 0;
         for (int i = 0; i < 3; i++) {

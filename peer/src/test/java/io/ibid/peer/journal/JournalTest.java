@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag("slow")
     void whatever_a_power_cut_takes_every_synced_entry_is_there_once_and_in_order() throws IOException {
         for (int seed = 0; seed < HISTORIES; seed++) {
             try {
@@ -113,6 +115,7 @@ class JournalTest {
     }
 
     @Test
+    @Tag("slow")
     void every_flipped_bit_is_refused_by_file_and_byte() throws IOException {
         FrailFolder folder = groups(12, 4 << 10);
         assertThat(folder.names()).hasSizeGreaterThan(1);

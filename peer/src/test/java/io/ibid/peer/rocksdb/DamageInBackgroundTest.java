@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * RocksDB rewrites its files in the background, and meets damage there that no reader has asked for. Then it takes no writes any more,
  * at no fault of the writer that is told.
  */
+@Tag("slow")
 class DamageInBackgroundTest {
     private static final int FILES = 3;
     private static final int ENTRIES = 2_000;

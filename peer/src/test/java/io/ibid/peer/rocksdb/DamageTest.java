@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -47,6 +48,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_flipped_bit_anywhere_in_the_head_of_the_last_records_of_the_log_is_refused_by_name() throws IOException {
         writeLogOnly(ENTRIES);
         Path log = only(original, ".log");
@@ -71,6 +73,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_log_that_was_cut_off_anywhere_opens_with_what_is_whole() throws IOException {
         writeLogOnly(ENTRIES);
         Path log = only(original, ".log");
@@ -88,6 +91,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_log_that_ends_in_zeros_opens_with_what_is_whole() throws IOException {
         writeLogOnly(40);
         Path log = only(original, ".log");
@@ -106,6 +110,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_flipped_bit_is_not_taken_for_an_interrupted_append_when_the_record_ends_in_zeros() throws IOException {
         writeLogged(database -> database.put(key(0), new byte[4_000]));
         Path log = only(damaged, ".log");
@@ -118,6 +123,7 @@ final class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_flipped_bit_in_a_table_file_loses_nothing_in_silence() throws IOException {
         writeFlushed();
         int refused = flipEverywhere(only(original, ".sst"), 100);

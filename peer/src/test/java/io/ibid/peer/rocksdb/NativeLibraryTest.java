@@ -40,6 +40,7 @@ final class NativeLibraryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_library_that_was_cut_off_is_replaced() throws IOException {
         Path library = library(NativeLibrary.unpack(cache));
         long whole = Files.size(library);
@@ -49,6 +50,7 @@ final class NativeLibraryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_library_of_the_right_length_and_wrong_content_is_replaced() throws IOException {
         Path library = library(NativeLibrary.unpack(cache));
         byte[] whole = Files.readAllBytes(library);
@@ -78,6 +80,7 @@ final class NativeLibraryTest {
     }
 
     @Test
+    @Tag("slow")
     void concurrent_starts_leave_one_whole_library_and_nothing_else()
             throws InterruptedException, ExecutionException, IOException {
         try (ExecutorService starts = Executors.newFixedThreadPool(4)) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,6 +121,7 @@ final class RocksStorageTest {
     }
 
     @Test
+    @Tag("slow")
     void closing_snapshots_under_running_readers_never_crashes() throws InterruptedException {
         try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL)) {
             Batch batch = new Batch();

@@ -17,12 +17,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Documents and a large content on one link. */
 @Timeout(300)
+@Tag("slow")
 class AttachmentPriorityTest {
     private static final long VIDEO_BYTES = (Boolean.getBoolean("ibid.long") ? 400L : 150L) << 20;
 

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * things to themselves for a while, hang up, close and come back. Those that want everything hold the mesh together, as only they pass everything on.
  */
 @Timeout(900)
+@Tag("slow")
 class MeshLifeTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final int TENANTS = 3;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Many peers in one process, over sockets: a ring with chords, so that every change has many ways. */
 @Timeout(300)
+@Tag("slow")
 class MeshOverTcpTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final int THREADS_A_PEER = 12;

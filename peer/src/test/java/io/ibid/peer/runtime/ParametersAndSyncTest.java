@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class ParametersAndSyncTest {
     }
 
     @Test
+    @Tag("slow")
     void system_info_counts_what_a_scope_keeps_away_from_partners() {
         try (OpenDatabase one = open(null);
                 OpenDatabase other = open(null)) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** That the parameters do what they say, on an open database. */
@@ -110,6 +111,7 @@ class ParametersInForceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_ends_when_its_time_is_over() {
         run("ALTER SYSTEM SET dql_request_timeout_seconds = 1");
         String range = "date_range(0, 10000, 'ms', 1)";

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an open database keeps of statements and requests, and what observers do when memory is taken. */
@@ -57,6 +58,7 @@ class ReadMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     void an_observer_waits_for_memory_and_then_blames_its_query() throws InterruptedException {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 's': :s})", "x".repeat(300_000));
         run("ALTER SYSTEM SET dql_total_memory_mb = 1");

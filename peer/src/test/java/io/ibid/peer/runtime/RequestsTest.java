@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.statement.TransactionOptions;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the system collections show of the statements that run and ran. */
@@ -233,6 +234,7 @@ class RequestsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_slow_statement_is_logged_while_it_runs_and_at_its_end() {
         run("ALTER SYSTEM SET dql_slow_request_warn_seconds = 1");
         String range = "date_range(0, 10000, 'ms', 1)";

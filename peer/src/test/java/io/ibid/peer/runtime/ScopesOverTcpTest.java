@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * </pre>
  */
 @Timeout(180)
+@Tag("slow")
 class ScopesOverTcpTest {
     private static final List<String> COLLECTIONS = List.of("for_all", "for_servers", "for_peers", "for_nobody");
     private static final String SCOPES = "ALTER SYSTEM SET USER_COLLECTION_SYNC_SCOPES = {for_all: 'AllPeers',"

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,7 @@ class SyncOverTcpTest {
     }
 
     @Test
+    @Tag("slow")
     void whoever_dials_the_port_of_another_program_is_told_so_once() throws Exception {
         try (LogLines log = new LogLines("io.ibid.core.sync.Dialer");
                 ServerSocket program = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class SystemCollectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void system_info_has_one_row_per_figure_and_takes_them_again_when_they_are_old() {
         reopen(false, Map.of("DITTO_TOMBSTONE_TTL_HOURS", "24"));
         run("INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2})");

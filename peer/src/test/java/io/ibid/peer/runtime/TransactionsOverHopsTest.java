@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Every transaction inserts orders and their lines and moves a counter document on in both collections. Observers of either collection,
  * at the relay and at the far end, look inside their callbacks at the other one.
  */
+@Tag("slow")
 class TransactionsOverHopsTest {
     private static final int TRANSACTIONS = 100;
     private static final int ORDERS = 20;

@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the walk that docs/tour.md describes, and holds each of its stops against the code. */
+@Tag("slow")
 class TourTest {
     private static final Path TOUR = Path.of("..", "docs", "tour.md");
     private static final Pattern STOP = Pattern.compile("\\[`(\\w+)\\.(\\w+)`\\]\\((\\S+?\\.java)\\)");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -106,6 +107,7 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
     void what_a_proxy_or_a_server_responds_is_named() throws Exception {
         String redirect = MockServer.response("308 Moved\r\nLocation: https://127.0.0.1:1/elsewhere", "");
         try (MockServer server = new MockServer(MockServer.afterLogin(MockServer.response("404 Not Found", "")))) {
@@ -136,6 +138,7 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
     void a_wrong_or_missing_shared_key_and_an_untrusted_certificate_are_named() throws Exception {
         String secured = listener("shop", newKey());
         assertReportedOnce(dial(secured, newKey()), "wrong shared key");

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -87,6 +88,7 @@ class SharedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void peers_with_the_same_key_are_connected_and_know_each_other() throws Exception {
         KeyPair one = TestKeys.device();
         KeyPair two = TestKeys.device();
@@ -145,6 +147,7 @@ class SharedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void connections_that_say_nothing_keep_nobody_else_out() throws Exception {
         End accepted = new End();
         End dialled = new End();

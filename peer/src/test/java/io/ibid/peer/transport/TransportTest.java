@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransportTest {
@@ -200,6 +201,7 @@ class TransportTest {
     }
 
     @Test
+    @Tag("slow")
     void a_partner_that_does_not_read_is_cut() throws Exception {
         Recorder accepting = new Recorder();
         Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);
@@ -217,6 +219,7 @@ class TransportTest {
     }
 
     @Test
+    @Tag("slow")
     void a_frame_that_the_loop_has_not_taken_stops_the_reading_thread() throws Exception {
         Recorder accepting = new Recorder();
         Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);

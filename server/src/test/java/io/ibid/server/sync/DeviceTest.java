@@ -32,12 +32,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a device keeps of its login, and what a server learns of the device. */
 @Timeout(300)
+@Tag("slow")
 class DeviceTest {
     private static final String KEY = "a key for these tests";
 

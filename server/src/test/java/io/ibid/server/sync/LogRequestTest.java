@@ -30,12 +30,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server asks a device for its log, and somebody reads it at the server. */
 @Timeout(120)
+@Tag("slow")
 class LogRequestTest {
     private static final String KEY = "a key for these tests";
     private static final String ASK =

@@ -29,12 +29,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that connects to a server, as the guides write one: expiration handler, subscription, observer, statements, presence. */
 @Timeout(300)
+@Tag("slow")
 class ServerModeTest {
     private static final String TOKEN = "open sesame";
 

@@ -44,6 +44,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void documents_larger_than_a_frame_pass() throws Exception {
         device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         device.subscribe("SELECT * FROM big", Value.Struct.EMPTY);
@@ -133,6 +135,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void a_wrong_token_is_refused_and_nothing_syncs() throws Exception {
         assertThatThrownBy(() -> device.sync().logins().login(address(), Logins.DEVELOPMENT, "wrong"))
                 .isInstanceOf(IbidException.class)
@@ -279,6 +282,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_no_login_gets_a_reason() throws Exception {
         assertThat(post("{")).startsWith("400 ").contains("the body is not a JSON object");
         assertThat(post("{}")).startsWith("401 ").contains("this server has no database");
@@ -345,6 +349,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void strangers_are_cut_and_devices_are_served_all_the_same() throws Exception {
         Stranger text = connect(socket -> socket.sendText("hello", true).join());
         Stranger garbage = connect(socket ->

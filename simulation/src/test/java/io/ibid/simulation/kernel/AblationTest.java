@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.Ablation.Switch;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ class AblationTest {
 
     @ParameterizedTest
     @MethodSource("io.ibid.simulation.kernel.Histories#rules")
+    @Tag("slow")
     void random_histories_find_out_that_a_rule_is_missing(Switch rule) {
         assertThat(Histories.violation(0, 1_000, Ablation.of(rule))).isNotNull();
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What makes a merge a merge, on the states and deltas of random histories. */
@@ -65,6 +66,7 @@ class MergeLawsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_delta_by_vector_does_what_the_whole_state_does() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             History history = history(seed);
@@ -77,6 +79,7 @@ class MergeLawsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_receiver_that_covers_the_digest_covers_everything() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             History history = history(seed);

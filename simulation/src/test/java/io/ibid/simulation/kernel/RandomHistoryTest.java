@@ -3,12 +3,14 @@ package io.ibid.simulation.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.Ablation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random histories of three to five replicas. After every step each replica must show what the oracle says, and whoever has equal
  * vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs ten times as many.
  */
+@Tag("slow")
 class RandomHistoryTest {
 
     static final int SCALE = Boolean.getBoolean("ibid.long") ? 10 : 1;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pattern matching against an oracle that backtracks, and the guard against giant expressions. */
@@ -76,6 +77,7 @@ class PatternTest {
     }
 
     @Test
+    @Tag("slow")
     void any_expression_compiles_quickly_or_not_at_all() {
         Random random = new Random(4);
         for (int round = 0; round < ROUNDS / 4; round++) {

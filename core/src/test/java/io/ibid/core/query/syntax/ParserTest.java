@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the parser over generated, damaged and hostile text. */
@@ -31,6 +32,7 @@ class ParserTest {
     }
 
     @Test
+    @Tag("slow")
     void damaged_statements_are_statements_or_positioned_errors() {
         Random random = new Random(7);
         for (int round = 0; round < ROUNDS; round++) {

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CachedStorageTest {
     private static final byte TABLE = 'D';
 
     @Test
+    @Tag("slow")
     void snapshots_of_random_histories_show_what_a_sorted_map_showed_then() {
         for (int seed = 1; seed <= 300; seed++) {
             CacheHistory.run(seed, 400);
@@ -168,6 +170,7 @@ final class CachedStorageTest {
 
     /** Each batch writes one number under all keys, so a reader that sees two of them has seen half a batch or an old page. */
     @Test
+    @Tag("slow")
     void readers_beside_a_writer_see_one_state_each() throws InterruptedException {
         Storage storage = new CachedStorage(new MemoryStorage(), allowing(100_000), TABLE);
         write(storage, 300);

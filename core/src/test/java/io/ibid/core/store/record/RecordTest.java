@@ -30,6 +30,7 @@ import io.ibid.core.value.ValueGenerator;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecordTest {
@@ -74,6 +75,7 @@ class RecordTest {
     }
 
     @Test
+    @Tag("slow")
     void what_one_event_inserts_has_the_same_bytes_without_cells_as_with_them() {
         Dot dot = new Dot(1L << 40, new Actor(1, 2));
         int plain = 0;

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two sides find out what they differ in, over the bytes that would travel. */
@@ -61,6 +62,7 @@ class ReconciliationTest {
     }
 
     @Test
+    @Tag("slow")
     void the_receiver_learns_exactly_what_differs() {
         for (int seed = 0; seed < 2_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -137,6 +139,7 @@ class ReconciliationTest {
     }
 
     @Test
+    @Tag("slow")
     void whatever_bytes_come_they_are_ranges_or_malformed_and_ranges_out_of_order_are_refused() {
         SplittableRandom random = new SplittableRandom(5);
         ItemSet.Builder builder = new ItemSet.Builder();

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
@@ -272,6 +273,7 @@ class FrameTest {
     }
 
     @Test
+    @Tag("slow")
     void no_bytes_make_the_reader_fail_otherwise() {
         SplittableRandom random = new SplittableRandom(11);
         TreeSet<String> labels = new TreeSet<>();

@@ -25,6 +25,7 @@ final class DirectoryLockTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void a_second_opener_in_this_process_is_refused_and_lets_no_other_process_in()
             throws IOException, InterruptedException {
         Path directory = folder.resolve("database");

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,7 @@ class RestoredFolderTest {
     }
 
     @Test
+    @Tag("slow")
     void two_processes_that_meet_with_one_device_key_both_become_other_stores() throws Exception {
         Path copy = temporary.resolve("copy");
         open(folder()).close();
@@ -189,6 +191,7 @@ class RestoredFolderTest {
     }
 
     @Test
+    @Tag("slow")
     void two_copies_that_run_side_by_side_write_as_two() throws Exception {
         Path copy = temporary.resolve("copy");
         try (OpenDatabase one = open(folder())) {

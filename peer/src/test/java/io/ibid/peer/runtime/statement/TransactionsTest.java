@@ -69,6 +69,7 @@ class TransactionsTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void one_that_executes_nothing_for_too_long_is_rolled_back_and_the_next_writer_goes_on() throws Exception {
         run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
         CountDownLatch waiting = new CountDownLatch(1);
@@ -139,6 +140,7 @@ class TransactionsTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void one_whose_rows_are_being_read_is_not_idle() throws Exception {
         run("INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2})");
         run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
@@ -203,6 +205,7 @@ class TransactionsTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void a_join_looks_at_thousands_of_own_writes_once() {
         run("CREATE INDEX by_of ON orders (of)");
         database.transaction(scope -> {
@@ -352,6 +355,7 @@ class TransactionsTest {
     }
 
     @Test
+    @Tag("slow")
     void the_log_names_long_transactions_and_those_who_wait_for_them() throws InterruptedException {
         run("ALTER SYSTEM SET transaction_duration_before_logging_ms = 60");
         run("ALTER SYSTEM SET transaction_trace_interval_ms = 20");
