@@ -113,7 +113,7 @@ public final class Ditto implements DittoResource {
                 presence,
                 watches);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
-        this.store = new DittoBlockingStore(stagedStore, legacyStore);
+        this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
         DittoLogger.opened(database.directory());
         TransportSettings.warnOfInert(config.getExperimental());

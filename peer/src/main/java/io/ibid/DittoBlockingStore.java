@@ -6,7 +6,6 @@ import io.ibid.legacy.DittoPendingCursorOperation;
 import io.ibid.legacy.DittoWriteTransactionCallback;
 import io.ibid.legacy.DittoWriteTransactionResult;
 import io.ibid.legacy.KotlinCallback;
-import io.ibid.legacy.LegacyStore;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.File;
 import java.io.InputStream;
@@ -28,9 +27,9 @@ public final class DittoBlockingStore {
     public final Set<DittoObserver> observers;
 
     private final DittoStore store;
-    private final LegacyStore legacy;
+    private final LegacyQueries legacy;
 
-    DittoBlockingStore(DittoStore store, LegacyStore legacy) {
+    DittoBlockingStore(DittoStore store, LegacyQueries legacy) {
         this.store = store;
         this.legacy = legacy;
         this.observers = Collections.unmodifiableSet(store.liveObservers());
@@ -164,22 +163,27 @@ public final class DittoBlockingStore {
         return legacy.collectionNames();
     }
 
-    /** {@link LegacyStore#write(DittoWriteTransactionCallback)}. */
+    /** {@link #write(String, DittoWriteTransactionCallback)} without a hint. */
     public List<DittoWriteTransactionResult> write(DittoWriteTransactionCallback work) {
-        return legacy.write(work);
+        return write(null, work);
     }
 
-    /** {@link LegacyStore#write(String, DittoWriteTransactionCallback)}. */
+    /**
+     * Writes several documents atomically: other peers, observers and a crash see all of the writes or none.
+     *
+     * @param hint the transaction's name in the log when it takes long
+     * @return what was written, in order
+     */
     public List<DittoWriteTransactionResult> write(@Nullable String hint, DittoWriteTransactionCallback work) {
         return legacy.write(hint, work);
     }
 
-    /** {@link LegacyStore#queriesHash}. */
+    /** A non-negative 64-bit number that is the same on all peers on which these queries select the same documents now. */
     public BigInteger queriesHash(List<DittoPendingCursorOperation> queries) {
         return legacy.queriesHash(queries);
     }
 
-    /** {@link LegacyStore#queriesHashMnemonic}. */
+    /** The {@link #queriesHash} as four words that people can read to each other. */
     public String queriesHashMnemonic(List<DittoPendingCursorOperation> queries) {
         return legacy.queriesHashMnemonic(queries);
     }

@@ -8,6 +8,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.ibid.DittoBlockingStore;
+import io.ibid.legacy.LegacyStore;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,18 @@ class PeerArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                         "io.ibid", "io.ibid.serialization..", "io.ibid.transports..", "io.ibid.legacy.."))
+                .check(IBID);
+    }
+
+    /** The dependency in the other direction is part of the released API: the constructor of LegacyStore names the blocking store. */
+    @Test
+    void the_blocking_store_does_not_depend_on_the_legacy_store() {
+        noClasses()
+                .that()
+                .belongToAnyOf(DittoBlockingStore.class)
+                .should()
+                .transitivelyDependOnClassesThat()
+                .belongToAnyOf(LegacyStore.class)
                 .check(IBID);
     }
 
