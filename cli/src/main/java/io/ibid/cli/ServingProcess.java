@@ -89,13 +89,13 @@ final class ServingProcess implements AutoCloseable {
 
     /** Sessions with the server begin with a login by this token. */
     void logIn(ServerAddress server, String developmentToken) {
-        database.logins().use(server, Logins.DEVELOPMENT, developmentToken);
+        database.sync().logins().use(server, Logins.DEVELOPMENT, developmentToken);
     }
 
     /** Listens for peers and dials peers. */
     void sync(List<String> listen, List<String> connect) {
-        database.startSync(listen, connect);
-        database.listening().forEach(address -> ready.append(" peer=").append(address));
+        database.sync().start(listen, connect);
+        database.sync().listening().forEach(address -> ready.append(" peer=").append(address));
     }
 
     /** Prints the ready line and stays until the process is told to end, then closes everything and ends it. */

@@ -37,7 +37,6 @@ import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.SystemClock;
-import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.Transport;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -230,18 +229,6 @@ public final class OpenDatabase implements AutoCloseable {
     /** Ports, addresses and logins; starts and stops sync. */
     public SyncControl sync() {
         return sync;
-    }
-
-    public void startSync(List<String> listen, List<String> connect) {
-        sync.start(listen, connect);
-    }
-
-    public List<String> listening() {
-        return sync.listening();
-    }
-
-    public Logins logins() {
-        return sync.logins();
     }
 
     /** The presence graph, and what this device announces about itself. */
