@@ -394,17 +394,19 @@ public final class World implements Cluster {
         SimulatedPeer.Process process = peer.process();
         if (process != null && workload.mayWrite(peer.number())) {
             WriteSettings settings = process.database().settings().writing();
-            process.database().submitShared(head -> workload.decide(peer.number(), head, settings), decided -> {
-                if (decided instanceof Decided.Failed failed) {
-                    trace.add(
-                            peer.address(),
-                            "failed",
-                            String.valueOf(failed.cause().getMessage()));
-                    if (failed.cause() instanceof Violation found) {
-                        throw found;
-                    }
-                }
-            });
+            process.database()
+                    .writer()
+                    .submitShared(head -> workload.decide(peer.number(), head, settings), decided -> {
+                        if (decided instanceof Decided.Failed failed) {
+                            trace.add(
+                                    peer.address(),
+                                    "failed",
+                                    String.valueOf(failed.cause().getMessage()));
+                            if (failed.cause() instanceof Violation found) {
+                                throw found;
+                            }
+                        }
+                    });
         }
     }
 

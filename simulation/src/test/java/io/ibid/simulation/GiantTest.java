@@ -47,7 +47,7 @@ class GiantTest extends SessionScene {
     void the_partner_is_led_past_it_only_when_a_crash_cannot_make_the_supplier_forget_that() {
         lab.sent.clear();
         for (int i = 0; i < 2_000; i++) { // they keep the note waiting
-            Lab.process(server).database().submit(head -> Change.NOTHING, ignored -> {});
+            Lab.process(server).database().writer().submit(head -> Change.NOTHING, ignored -> {});
         }
         while (lab.sent.stream()
                 .noneMatch(frame ->

@@ -173,14 +173,15 @@ final class Lab {
     List<Decided> begin(SimulatedPeer peer, Consumer<Transaction> writes) {
         List<Decided> outcome = new ArrayList<>();
         Database database = process(peer).database();
-        database.submit(
-                head -> {
-                    Transaction transaction =
-                            head.transaction(database.settings().writing());
-                    writes.accept(transaction);
-                    return transaction.seal();
-                },
-                outcome::add);
+        database.writer()
+                .submit(
+                        head -> {
+                            Transaction transaction =
+                                    head.transaction(database.settings().writing());
+                            writes.accept(transaction);
+                            return transaction.seal();
+                        },
+                        outcome::add);
         return outcome;
     }
 

@@ -11,55 +11,69 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes written changes to the disk and makes them visible: written → synced → published, in commit order.
+ * Makes written changes durable and then visible, in commit order: written, fsynced, published.
  *
- * <p>Group commit: while one sync is under way, everything that is written meanwhile waits together for the next one, so the number
- * of syncs adapts to the disk and not to the writers. Nothing leaves before it is durable: neither an answer to its writer, nor a
- * snapshot to an observer or a session. Confinement: loop.
+ * <p>Group commit: everything that is written during one fsync waits together for the next, so the number of fsyncs adapts to the disk and
+ * not to the writers. Nothing is revealed before it is durable: neither an outcome to its writer, nor a snapshot to an observer or a session.
+ * Loop only.
  */
 final class CommitPipeline {
 
-    /** Makes what is durable visible to everybody. */
+    /** Makes durable changes visible. */
     interface Publisher {
+        /** A commit enters the pipeline. It is not durable yet, so only {@link PrematurePublisher} acts on it. */
+        default void written(Commit commit) {}
+
         void publish(Commit commit);
 
-        /** A state that no commit has made. */
-        void show(Published state);
+        /** Publishes a state that has changed without a commit. */
+        void publish(Published state);
     }
 
     private record Entry(@Nullable Commit commit, @Nullable Published state, Decided decided, Consumer<Decided> done) {}
 
-    private final Storage storage;
-    private final Offload syncs;
-    private final Publisher publisher;
-    private final Consumer<Throwable> broken;
-    private List<Entry> written = new ArrayList<>();
-    private List<Entry> syncing = new ArrayList<>();
-    /** Why a sync has failed. What was decided before anybody knew of it comes too late, and another sync would prove nothing. */
-    private @Nullable Throwable failure;
+    /** Idle and Fsyncing alternate. Failed is final: after a failed fsync, a later one that succeeds proves nothing about earlier writes. */
+    private sealed interface Phase {
+        Phase IDLE = new Idle();
 
-    /** @param broken told when a sync fails: nobody knows then what is on the disk */
-    CommitPipeline(Storage storage, Offload syncs, Publisher publisher, Consumer<Throwable> broken) {
-        this.storage = storage;
-        this.syncs = syncs;
-        this.publisher = publisher;
-        this.broken = broken;
+        record Idle() implements Phase {}
+
+        record Fsyncing(List<Entry> group) implements Phase {}
+
+        record Failed(Throwable cause) implements Phase {}
     }
 
-    /** A commit that was written; {@code done} is called once it is durable and published. */
+    private final Storage storage;
+    private final Offload fsyncs;
+    private final Publisher publisher;
+    private final Consumer<Throwable> onFailure;
+    private Phase phase = Phase.IDLE;
+    /** The entries for the next fsync. Empty unless an fsync is in flight. */
+    private List<Entry> nextGroup = new ArrayList<>();
+
+    /** @param onFailure called when an fsync fails, after which it is unknown what the disk holds */
+    CommitPipeline(Storage storage, Offload fsyncs, Publisher publisher, Consumer<Throwable> onFailure) {
+        this.storage = storage;
+        this.fsyncs = fsyncs;
+        this.publisher = publisher;
+        this.onFailure = onFailure;
+    }
+
+    /** Adds a written commit, and calls {@code done} once it is durable and published. */
     void written(Commit commit, Consumer<Decided> done) {
+        publisher.written(commit);
         enqueue(new Entry(commit, null, new Decided.Committed(commit), done));
     }
 
-    /** A state that differs from the one before although no commit was made; takes over the caller's hold on it. */
+    /** Adds a state that has changed without a commit. The pipeline closes the snapshot. */
     void changed(Published state, Consumer<Decided> done) {
         enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
     }
 
-    /** No commit, but an answer that may not come before everything written so far is durable. */
-    void after(long headCommit, boolean wrote, Consumer<Decided> done) {
+    /** Adds a write that made no commit. It was decided against earlier writes, so {@code done} waits until those are durable. */
+    void after(long headCommit, boolean wroteBatch, Consumer<Decided> done) {
         Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
-        if (failure == null && !wrote && written.isEmpty() && syncing.isEmpty()) {
+        if (phase instanceof Phase.Idle && !wroteBatch) {
             done.accept(entry.decided);
         } else {
             enqueue(entry);
@@ -67,46 +81,46 @@ final class CommitPipeline {
     }
 
     private void enqueue(Entry entry) {
-        if (failure != null) {
-            finish(entry, new Decided.Failed(failure));
+        if (phase instanceof Phase.Failed(Throwable cause)) {
+            finish(entry, new Decided.Failed(cause));
             return;
         }
-        written.add(entry);
-        if (syncing.isEmpty()) {
-            sync();
+        nextGroup.add(entry);
+        if (phase instanceof Phase.Idle) {
+            startFsync();
         }
     }
 
-    private void sync() {
-        List<Entry> group = written;
-        written = syncing;
-        syncing = group;
-        syncs.run(storage::sync, this::synced);
+    private void startFsync() {
+        phase = new Phase.Fsyncing(nextGroup);
+        nextGroup = new ArrayList<>();
+        fsyncs.run(storage::sync, this::onFsynced);
     }
 
-    private void synced(@Nullable Throwable cause) {
-        List<Entry> group = syncing;
-        syncing = new ArrayList<>();
-        if (cause != null) {
-            failure = cause;
-            broken.accept(cause);
-            group.addAll(written);
-            written.clear();
-            for (Entry entry : group) {
-                finish(entry, new Decided.Failed(cause));
-            }
+    private void onFsynced(@Nullable Throwable failure) {
+        if (!(phase instanceof Phase.Fsyncing(List<Entry> group))) {
+            throw new AssertionError("an fsync completed in the phase " + phase);
+        }
+        if (failure != null) {
+            phase = new Phase.Failed(failure);
+            onFailure.accept(failure);
+            group.addAll(nextGroup);
+            nextGroup.clear();
+            group.forEach(entry -> finish(entry, new Decided.Failed(failure)));
             return;
         }
         // The next group goes to the disk before the loop spends time on publishing this one.
-        if (!written.isEmpty()) {
-            sync();
+        if (nextGroup.isEmpty()) {
+            phase = Phase.IDLE;
+        } else {
+            startFsync();
         }
         for (Entry entry : group) {
             if (entry.commit != null) {
                 publisher.publish(entry.commit);
             }
             if (entry.state != null) {
-                publisher.show(entry.state);
+                publisher.publish(entry.state);
             }
             finish(entry, entry.decided);
         }

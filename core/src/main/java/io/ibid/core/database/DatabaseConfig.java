@@ -15,7 +15,7 @@ import io.ibid.core.threshold.StoreThreshold;
  *
  * @param parameters the system parameters, which ALTER SYSTEM changes while the database is open
  * @param sync role and limits of sync
- * @param access what partners may read and write
+ * @param access what remote peers may read and write
  */
 public record DatabaseConfig(
         StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync, Access access) {
@@ -27,11 +27,11 @@ public record DatabaseConfig(
     }
 
     /**
-     * What the store may forget: a small peer the old parts of its commit chain, everybody the tombstones whose time is over.
+     * What the store may purge: expired tombstones and, on a device, the old part of the commit chain.
      *
      * @param tombstoneHours how long they are kept, 0 for ever
      */
-    Reaper.Rule forgetting(long tombstoneHours) {
+    Reaper.Rule purgeRule(long tombstoneHours) {
         return new Reaper.Rule(
                 tombstoneHours == 0 ? -1 : Math.min(tombstoneHours, Long.MAX_VALUE / HOUR_MS) * HOUR_MS,
                 Math.toIntExact(parameters.current().get(Catalogue.TOMBSTONE_REAP_BATCH_SIZE)),

@@ -52,7 +52,7 @@ final class ForbiddenDocuments {
     }
 
     private void look() {
-        long serverHas = database.sync().serverHas();
+        long serverHas = database.sync().peers().serverHas();
         SyncScopes scopes = database.parameters().current().get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
         Published published = database.published();
         List<DocumentKey> found = new ArrayList<>();
@@ -101,7 +101,7 @@ final class ForbiddenDocuments {
             env.timers().after(LOOK_EVERY_MS, this::look);
             return;
         }
-        database.submit(head -> evict(head, found, serverHas), decided -> {
+        database.writer().submit(head -> evict(head, found, serverHas), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 goOn(cause);
             } else {
@@ -111,7 +111,7 @@ final class ForbiddenDocuments {
         });
     }
 
-    /** Holder of the writer turn. */
+    /** Holder of the write lock. */
     private Proposal evict(Head head, List<DocumentKey> found, long serverHas) {
         Transaction transaction = head.transaction(WriteSettings.STANDARD);
         for (DocumentKey key : found) {

@@ -12,8 +12,8 @@ import io.ibid.core.threshold.StoreThreshold;
 import org.slf4j.Logger;
 
 /**
- * Lets the store forget, soon after it was opened and then every day: partners that stay away, then what only they had still to hear of, in
- * small steps between which other writers come. A step that fails ends the walk; the next one begins anew. Confinement: loop.
+ * Expires remote peers that stay away, and then purges the tombstones that only they still lacked. Runs soon after the database opens and then
+ * daily, in small steps between which other writers get the write lock. A failed step ends the scan, and the next run starts over. Loop only.
  */
 final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
@@ -23,7 +23,7 @@ final class Housekeeping {
     private final Database database;
     private final Timers timers;
     private final DatabaseConfig config;
-    private boolean walking;
+    private boolean isPurging;
 
     Housekeeping(Database database, Timers timers, DatabaseConfig config) {
         this.database = database;
@@ -31,7 +31,7 @@ final class Housekeeping {
         this.config = config;
     }
 
-    /** From now on it runs by itself. */
+    /** Schedules the first run; each run schedules the next. */
     void start() {
         timers.after(StoreThreshold.FIRST_PURGE_MS.startTimer(), () -> {
             StoreThreshold.FIRST_PURGE_MS.expired();
@@ -42,7 +42,7 @@ final class Housekeeping {
     private void run() {
         ParameterValues values = database.parameters().current();
         timers.after(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS, this::run);
-        if (database.sync().doubtsClock()) {
+        if (database.sync().peers().doubtsClock()) {
             LOG.warn(
                     "The clock here is more than {} days ahead of the last time that any remote peer has shown. No tombstone and no peer"
                             + " expires until the clock is corrected or a peer with the same date connects",
@@ -50,32 +50,32 @@ final class Housekeeping {
             return;
         }
         database.sync().forgetPartners(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
-        if (!walking) {
-            walking = true;
+        if (!isPurging) {
+            isPurging = true;
             step(reaper());
         }
     }
 
-    /** A walk with the settings in force now. */
+    /** A scan with the current settings. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
-        return new Reaper(config.forgetting(sync.tombstones().hours()), StoredTokens::evictionsToldUpTo);
+        return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsToldUpTo);
     }
 
     private void step(Reaper reaper) {
         Reaper.Guard guard = database.sync().forgettable();
-        database.submit(head -> reaper.step(head, guard), decided -> {
+        database.writer().submit(head -> reaper.step(head, guard), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                LOG.warn("Forgetting expired tombstones stopped for today: {}", cause.getMessage());
-                walking = false;
+                LOG.warn("Purging expired tombstones failed and is retried at the next run: {}", cause.getMessage());
+                isPurging = false;
                 return;
             }
-            database.sync().purged(reaper.lastPurged());
+            database.sync().peers().onPurged(reaper.lastPurged());
             if (reaper.isDone()) {
                 if (reaper.reaped() > 0) {
-                    LOG.info("{} expired tombstones were forgotten", reaper.reaped());
+                    LOG.info("Purged {} expired tombstones", reaper.reaped());
                 }
-                walking = false;
+                isPurging = false;
             } else {
                 step(reaper);
             }

@@ -19,19 +19,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Creates and drops indexes, builds new ones and clears up after dropped ones, step by step in the writers' queue, so that every other
- * writer waits for one step at most. What a step has done is durable; {@link #resume} goes on after a restart. Confinement: loop.
+ * Creates and drops indexes. Builds new ones and deletes the entries of dropped ones in steps that queue for the write lock, so that any other
+ * writer waits for one step at most. Each step is durable, and {@link #resume} continues after a restart. Loop only.
  */
 public final class Indexing {
     private static final Logger LOG = Logs.of(Indexing.class);
 
+    /** IDLE and WORKING alternate until the database closes. In WORKING exactly one step is in flight. */
+    private enum Phase {
+        IDLE,
+        WORKING,
+        STOPPED
+    }
+
     private final Writer writer;
-    /** Who waits for the end of a build, by the number of the index. */
+    /** The callbacks that wait for a build, by index number. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
     private int stepMax = Integer.MAX_VALUE;
-    private boolean working;
-    private boolean stopped;
+    private Phase phase = Phase.IDLE;
 
     Indexing(Writer writer) {
         this.writer = writer;
@@ -41,7 +47,7 @@ public final class Indexing {
      * Creates an index.
      *
      * @param ifNotExists an index of that name is left as it is; when it is being built, its end is waited for
-     * @param done told null when the index is built and statements use it, or what went wrong
+     * @param done called with null when the index is built and statements use it, or with the failure
      */
     public void create(IndexShape shape, boolean ifNotExists, Consumer<@Nullable Throwable> done) {
         int[] number = new int[1];
@@ -66,9 +72,9 @@ public final class Indexing {
     }
 
     /**
-     * Drops an index; who waits for it to be built is told so.
+     * Drops an index; callers that wait for its build fail.
      *
-     * @param done told null when no statement that begins from now on uses the index, or what went wrong
+     * @param done called with null when no statement that begins from now on uses the index, or with the failure
      */
     public void drop(String collection, String name, boolean ifExists, Consumer<@Nullable Throwable> done) {
         int[] number = new int[1];
@@ -93,7 +99,7 @@ public final class Indexing {
     }
 
     private void submit(Decision decision, Consumer<@Nullable Throwable> done) {
-        if (stopped) {
+        if (phase == Phase.STOPPED) {
             done.accept(closed());
             return;
         }
@@ -101,15 +107,15 @@ public final class Indexing {
                 decision, decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
-    /** Makes steps of other than the standard size, so that a few documents take many. */
+    /** Limits the size of a step, so that a test needs few documents for many steps. */
     public void setStepMax(int documents) {
         stepMax = documents;
     }
 
-    /** Goes on with what is unfinished, if anything is. */
+    /** Continues unfinished builds and deletions, if there are any. */
     public void resume() {
-        if (!working && !stopped) {
-            working = true;
+        if (phase == Phase.IDLE) {
+            phase = Phase.WORKING;
             step();
         }
     }
@@ -118,11 +124,11 @@ public final class Indexing {
         Change[] change = new Change[1];
         submit(head -> change[0] = IndexWork.next(head, stepMax), failure -> {
             if (failure != null) {
-                if (!stopped) {
-                    // What cannot be read now cannot be read a moment later; the next start tries again.
+                if (phase != Phase.STOPPED) {
+                    // An immediate retry would fail in the same way; the next start tries again.
                     LOG.warn("Building indexes stopped: {}", failure.getMessage());
                 }
-                working = false;
+                pause();
                 endAll(failure);
             } else if (change[0] instanceof Change.Indexing(long hlc, IndexStep step)) {
                 if (step instanceof IndexStep.Build build && build.state() instanceof Index.Ready) {
@@ -130,15 +136,21 @@ public final class Indexing {
                 }
                 step();
             } else {
-                working = false;
+                pause();
             }
         });
     }
 
+    private void pause() {
+        if (phase == Phase.WORKING) {
+            phase = Phase.IDLE;
+        }
+    }
+
     private void ended(int number, @Nullable Throwable failure) {
-        List<Consumer<@Nullable Throwable>> told = waiting.remove(number);
-        if (told != null) {
-            told.forEach(done -> done.accept(failure));
+        List<Consumer<@Nullable Throwable>> callbacks = waiting.remove(number);
+        if (callbacks != null) {
+            callbacks.forEach(done -> done.accept(failure));
         }
     }
 
@@ -148,9 +160,9 @@ public final class Indexing {
         }
     }
 
-    /** Begins no more steps. What is unfinished goes on when the database is opened again. */
+    /** Starts no more steps. Unfinished work resumes when the database is opened again. */
     public void stop() {
-        stopped = true;
+        phase = Phase.STOPPED;
         endAll(closed());
     }
 

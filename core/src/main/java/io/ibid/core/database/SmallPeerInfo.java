@@ -119,23 +119,24 @@ public final class SmallPeerInfo {
     }
 
     private void write(Value.Struct document) {
-        database.submit(
-                head -> {
-                    Transaction transaction =
-                            head.transaction(database.settings().writing());
-                    transaction.insert(
-                            DocumentKey.SMALL_PEER_INFO,
-                            document,
-                            Typing.STRICT,
-                            Target.Conflict.UPDATE_LOCAL_DIFF,
-                            false);
-                    return transaction.seal();
-                },
-                decided -> {
-                    if (decided instanceof Decided.Failed(Throwable cause)) {
-                        failed(cause);
-                    }
-                });
+        database.writer()
+                .submit(
+                        head -> {
+                            Transaction transaction =
+                                    head.transaction(database.settings().writing());
+                            transaction.insert(
+                                    DocumentKey.SMALL_PEER_INFO,
+                                    document,
+                                    Typing.STRICT,
+                                    Target.Conflict.UPDATE_LOCAL_DIFF,
+                                    false);
+                            return transaction.seal();
+                        },
+                        decided -> {
+                            if (decided instanceof Decided.Failed(Throwable cause)) {
+                                failed(cause);
+                            }
+                        });
     }
 
     private static void failed(Throwable cause) {

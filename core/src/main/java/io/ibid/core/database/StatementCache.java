@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.database.requests.Request;
 import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.Statement;
@@ -17,7 +18,7 @@ import java.util.function.LongSupplier;
  * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs use a few hundred statements with
  * parameters, and one that builds a new text for every call gains nothing from a better rule.
  */
-final class StatementCache {
+public final class StatementCache {
     private record Key(String text, StatementOptions options) {}
 
     private final ConcurrentHashMap<Key, StatementUsage> statements = new ConcurrentHashMap<>();
@@ -30,8 +31,19 @@ final class StatementCache {
         this.sizeMax = sizeMax;
     }
 
-    /** The statement, new or known, and how it was used so far. */
-    StatementUsage prepare(String text, StatementOptions options) {
+    public Statement prepare(String text, StatementOptions options) {
+        return lookUp(text, options).statement();
+    }
+
+    /** Prepares the statement of a request, so that the request counts in the statement's statistics. */
+    public Statement prepare(Request request, String text, StatementOptions options) {
+        StatementUsage usage = lookUp(text, options);
+        request.prepared(usage.statement().kind().queryType(), usage);
+        return usage.statement();
+    }
+
+    /** The statement, cached or new, with its usage so far. */
+    StatementUsage lookUp(String text, StatementOptions options) {
         if (QueryThreshold.CACHED_STATEMENT_CHARS.isExceededBy(text.length())) {
             return new StatementUsage(Statement.prepare(text, options));
         }

@@ -6,7 +6,6 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -14,65 +13,60 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * Tells the log of transactions that stay open for long, and of writers that wait for long: the first stop all writers, those that only
- * read keep old data on the disk. One timer at most, and none while nothing is open, so that the many short ones cost nothing.
- * Confinement: loop, where nothing else is said.
+ * Logs transactions that stay open for long and writers that wait for long, and rolls back a lock holder that has become idle. A read-write
+ * transaction blocks all writers, and a read-only one keeps old data on the disk. Uses at most one timer, and none while no transaction is
+ * open, so that short transactions cost nothing. Loop only, unless a method says otherwise.
  */
-final class TransactionWatch {
+public final class TransactionWatch {
     private static final Logger LOG = Logs.of(TransactionWatch.class);
 
-    /** A transaction that reads. */
-    static final class Reading {
+    /** An open read-only transaction. */
+    private static final class Reader {
         private final String who;
         private final long sinceMs;
-        private long toldMs;
+        private long loggedMs;
 
-        private Reading(String who, long sinceMs) {
+        private Reader(String who, long sinceMs) {
             this.who = who;
             this.sinceMs = sinceMs;
         }
     }
 
-    private final WriterTurn turn;
+    private final WriteLock lock;
     private final Clock clock;
     private final Timers timers;
     private final Parameters parameters;
-    private final Set<Reading> readings = new LinkedHashSet<>();
+    private final Set<Reader> readers = new LinkedHashSet<>();
     private final AtomicBoolean armed = new AtomicBoolean();
 
-    TransactionWatch(WriterTurn turn, Clock clock, Timers timers, Parameters parameters) {
-        this.turn = turn;
+    TransactionWatch(WriteLock lock, Clock clock, Timers timers, Parameters parameters) {
+        this.lock = lock;
         this.clock = clock;
         this.timers = timers;
         this.parameters = parameters;
     }
 
-    /** Any thread. The turn was asked for. */
-    void writing() {
+    /** Any thread. */
+    void onLockRequested() {
         arm();
     }
 
-    /** A transaction that reads begins. */
-    Reading reading(String who) {
-        Reading reading = new Reading(who, clock.monotonicMs());
-        readings.add(reading);
+    /** Watches a read-only transaction until the caller runs the result. */
+    public Runnable watchReader(String who) {
+        Reader reader = new Reader(who, clock.monotonicMs());
+        readers.add(reader);
         arm();
-        return reading;
-    }
-
-    /** And ends. */
-    void ended(Reading reading) {
-        readings.remove(reading);
+        return () -> readers.remove(reader);
     }
 
     private void arm() {
         if (!armed.get() && armed.compareAndSet(false, true)) {
-            timers.after(pauseMs(), this::look);
+            timers.after(intervalMs(), this::check);
         }
     }
 
-    /** Often enough for each of them to be told in time. */
-    private long pauseMs() {
+    /** The shortest of the configured intervals, so that no report is late. */
+    private long intervalMs() {
         ParameterValues values = parameters.current();
         long longest = values.get(Catalogue.TRANSACTION_DURATION_BEFORE_LOGGING_MS);
         long trace = values.get(Catalogue.TRANSACTION_TRACE_INTERVAL_MS);
@@ -81,65 +75,65 @@ final class TransactionWatch {
         return Math.max(1, Math.min(Math.min(longest, idle > 0 ? idle : longest), Math.min(trace, waiting)));
     }
 
-    private void look() {
-        // Before it looks: a writer that comes behind this look arms the next one.
+    private void check() {
+        // Reset first, so that a writer that arrives during this check arms the next one.
         armed.set(false);
-        if (turn.holder() == null && readings.isEmpty()) {
+        if (lock.holder() == null && readers.isEmpty()) {
             return;
         }
         ParameterValues values = parameters.current();
         long nowMs = clock.monotonicMs();
         long longMs = values.get(Catalogue.TRANSACTION_DURATION_BEFORE_LOGGING_MS);
         long traceMs = values.get(Catalogue.TRANSACTION_TRACE_INTERVAL_MS);
-        tellHolder(nowMs, longMs, traceMs);
+        logHolder(nowMs, longMs, traceMs);
         expireHolder(TimeUnit.SECONDS.toMillis(values.get(Catalogue.TRANSACTION_IDLE_TIMEOUT_SECONDS)));
-        tellWaiter(nowMs, values.get(Catalogue.WRITE_TXN_TRACE_INTERVAL_MS));
-        tellReadings(readings, nowMs, longMs, traceMs);
+        logWaiter(nowMs, values.get(Catalogue.WRITE_TXN_TRACE_INTERVAL_MS));
+        logReaders(nowMs, longMs, traceMs);
         arm();
     }
 
-    private void tellHolder(long nowMs, long longMs, long traceMs) {
-        WriterTurn.Claim holder = turn.holder();
-        if (holder == null || nowMs - turn.heldSinceMs() < longMs) {
+    private void logHolder(long nowMs, long longMs, long traceMs) {
+        WriteLock.Claim holder = lock.holder();
+        if (holder == null || nowMs - lock.heldSinceMs() < longMs) {
             return;
         }
-        if (holder.toldHoldingMs == 0 || nowMs - holder.toldHoldingMs >= traceMs) {
-            holder.toldHoldingMs = nowMs;
+        if (holder.loggedHoldingMs == 0 || nowMs - holder.loggedHoldingMs >= traceMs) {
+            holder.loggedHoldingMs = nowMs;
             LOG.warn(
                     "{} has been writing for {} ms, and {} writers wait for it",
                     holder.who(),
-                    nowMs - turn.heldSinceMs(),
-                    turn.queueLength());
+                    nowMs - lock.heldSinceMs(),
+                    lock.queueLength());
         }
     }
 
-    /** A callback that does not come to its end must not stop all writers for ever. */
+    /** A callback that never returns must not block all writers forever. */
     private void expireHolder(long idleMs) {
-        WriterTurn.Claim holder = turn.holder();
+        WriteLock.Claim holder = lock.holder();
         if (idleMs > 0 && holder != null && holder.expire(idleMs)) {
             LOG.warn("{} has executed nothing for {} ms and is rolled back", holder.who(), idleMs);
-            turn.release();
+            lock.release();
         }
     }
 
-    private void tellWaiter(long nowMs, long traceMs) {
-        WriterTurn.Claim next = turn.next();
-        WriterTurn.Claim holder = turn.holder();
+    private void logWaiter(long nowMs, long traceMs) {
+        WriteLock.Claim next = lock.next();
+        WriteLock.Claim holder = lock.holder();
         if (next == null || holder == null || nowMs - next.sinceMs() < traceMs) {
             return;
         }
-        if (next.toldWaitingMs == 0 || nowMs - next.toldWaitingMs >= traceMs) {
-            next.toldWaitingMs = nowMs;
+        if (next.loggedWaitingMs == 0 || nowMs - next.loggedWaitingMs >= traceMs) {
+            next.loggedWaitingMs = nowMs;
             LOG.warn("{} has waited {} ms to write; {} does", next.who(), nowMs - next.sinceMs(), holder.who());
         }
     }
 
-    private static void tellReadings(Collection<Reading> readings, long nowMs, long longMs, long traceMs) {
-        for (Reading reading : readings) {
-            boolean isLong = nowMs - reading.sinceMs >= longMs;
-            if (isLong && (reading.toldMs == 0 || nowMs - reading.toldMs >= traceMs)) {
-                reading.toldMs = nowMs;
-                LOG.warn("{} has been reading for {} ms", reading.who, nowMs - reading.sinceMs);
+    private void logReaders(long nowMs, long longMs, long traceMs) {
+        for (Reader reader : readers) {
+            boolean isLong = nowMs - reader.sinceMs >= longMs;
+            if (isLong && (reader.loggedMs == 0 || nowMs - reader.loggedMs >= traceMs)) {
+                reader.loggedMs = nowMs;
+                LOG.warn("{} has been reading for {} ms", reader.who, nowMs - reader.sinceMs);
             }
         }
     }

@@ -3,26 +3,26 @@ package io.ibid.core.database;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
 
-/** One decision in the queue for the writer turn, with whom to tell. */
+/** A decision that queues for the write lock, with the callbacks of its owner. */
 public interface Write {
 
-    /** Who wants to write, for the log. */
+    /** The writer's name in the log. */
     String who();
 
-    /** What to decide. Run once, by a holder of the turn. */
+    /** The decision, which a lock holder runs once. */
     Decision decision();
 
     /**
-     * Whether a holder before it may run the decision in passing ({@link Database#serve}). Such a decision is short and does not care
-     * for its thread.
+     * Whether an earlier lock holder may run the decision together with its own ({@link WritePath#serve}). Such a decision must be short
+     * and must not depend on its thread.
      */
     boolean isShared();
 
-    /** The turn is this write's now, and nobody has run its decision: its owner must {@link Database#serve}. Any thread; must not block. */
+    /** This write holds the lock, and its decision has not run: its owner must call {@link WritePath#serve}. Any thread; must not block. */
     void granted();
 
     /**
-     * Loop. Takes the turn away from an owner who has done nothing with it for so long; true when it is taken, and to be released.
+     * Loop. Revokes the lock if its owner has been idle for {@code idleMs}. Returns true if so; the caller must then release the lock.
      */
     default boolean expire(long idleMs) {
         return false;

@@ -1,10 +1,10 @@
 /**
- * One database at work: the state machine of the loop that wires store, live queries and sync.
+ * One database: {@link io.ibid.core.database.Database} creates and connects the store, live queries, sync and the side channels.
  *
- * <p>The loop owns order, not work. It sends written batches to the disk in groups, publishes commits once they are durable, and tells
- * live queries and sessions of them, in this order. Who may write is settled without it, by a queue for the writer turn; the holder
- * writes on its own thread. Everything that blocks happens elsewhere, through {@code Env}. In the simulation all of it runs inline, in
- * virtual time.
+ * <p>A write takes the {@link io.ibid.core.database.WritePath}. It queues for the {@code WriteLock}, whose holder decides and writes on its own
+ * thread. The loop only keeps the order: the {@code CommitPipeline} fsyncs written batches in groups, and the {@code CommitPublisher} passes
+ * each durable commit to live queries and then to sessions. Everything that blocks runs off the loop, through {@code Env}. In the simulation
+ * all of it runs inline, in virtual time.
  */
 @NullMarked
 package io.ibid.core.database;

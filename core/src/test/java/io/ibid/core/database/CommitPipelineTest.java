@@ -25,7 +25,7 @@ class CommitPipelineTest {
         public void publish(Commit commit) {}
 
         @Override
-        public void show(Published state) {}
+        public void publish(Published state) {}
     }
 
     @Test

@@ -33,6 +33,6 @@ class StatementCacheTest {
     }
 
     private StatementUsage prepare(String text) {
-        return cache.prepare(text, StatementOptions.FLEXIBLE);
+        return cache.lookUp(text, StatementOptions.FLEXIBLE);
     }
 }

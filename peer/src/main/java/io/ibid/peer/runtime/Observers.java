@@ -37,7 +37,7 @@ final class Observers {
                 listener,
                 threads.loop(),
                 threads.observers());
-        threads.loop().execute(() -> observer.watch(database.observe(select, observer.news())));
+        threads.loop().execute(() -> observer.watch(database.liveQueries().observe(select, observer.news())));
         return observer;
     }
 }

@@ -305,7 +305,7 @@ public final class OpenDatabase implements AutoCloseable {
             IndexStatements.stop(database, loop);
             sync.close();
             remoteAnswers.close();
-            database.stopObservers();
+            database.liveQueries().stop();
             attachments.close();
             stopThreads();
             database.close();
@@ -322,7 +322,7 @@ public final class OpenDatabase implements AutoCloseable {
     /** A task of the loop threw: an invariant is broken, and nothing after it can be trusted. */
     private void stopInstance(Throwable cause) {
         LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
-        database.stop(cause);
+        database.writer().makeReadOnly(cause);
     }
 
     private void checkOpen() {

@@ -46,11 +46,12 @@ public final class ObserverOracle {
         this.time = time;
         this.random = random;
         this.select = new LiveSelect(
-                database.prepare("SELECT * FROM " + collection, StatementOptions.FLEXIBLE), Value.Struct.EMPTY);
+                database.statements().prepare("SELECT * FROM " + collection, StatementOptions.FLEXIBLE),
+                Value.Struct.EMPTY);
         try (Published state = database.published()) {
             rowsByCommit.put(state.commitId(), rows(state));
         }
-        database.observe(select, new LiveQuery.Listener() {
+        database.liveQueries().observe(select, new LiveQuery.Listener() {
             @Override
             public void changed(LiveQuery query) {
                 later(() -> show(query));

@@ -221,6 +221,7 @@ public final class Stage {
         SimulatedPeer.Process process = processOf(number);
         boolean[] isDone = new boolean[1];
         process.database()
+                .writer()
                 .submitShared(
                         head -> {
                             Transaction transaction = head.transaction(
@@ -280,14 +281,16 @@ public final class Stage {
                     .put("_id", key("scribble").id().value())
                     .put("i", Value.of(i))
                     .build();
-            database.submitShared(
-                    head -> {
-                        Transaction transaction =
-                                head.transaction(database.settings().writing());
-                        transaction.insert("scribbles", document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
-                        return transaction.seal();
-                    },
-                    decided -> done[0]++);
+            database.writer()
+                    .submitShared(
+                            head -> {
+                                Transaction transaction =
+                                        head.transaction(database.settings().writing());
+                                transaction.insert(
+                                        "scribbles", document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+                                return transaction.seal();
+                            },
+                            decided -> done[0]++);
             int begun = i;
             await(() -> begun - done[0] < COMMITS_AHEAD);
         }

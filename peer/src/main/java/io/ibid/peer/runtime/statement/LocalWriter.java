@@ -12,88 +12,88 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes on behalf of the calling thread. With the turn, the caller decides and writes, goes on with the single statements of other
- * callers that wait behind it, and when there are none, takes the sync itself unless somebody else does. Or another caller has run its
- * statement in passing, and only the outcome is left to wait for.
+ * Writes on behalf of the calling thread. A caller that gets the write lock decides and writes its statement, and then the single statements
+ * of other callers queued behind it. If there are none, it also runs the fsync, unless another thread does. A caller whose statement an earlier
+ * lock holder has run only waits for the outcome.
  */
 public final class LocalWriter {
     private final Database database;
     private final Loop loop;
-    private final SyncLane syncs;
+    private final SyncLane fsyncs;
 
-    public LocalWriter(Database database, Loop loop, SyncLane syncs) {
+    public LocalWriter(Database database, Loop loop, SyncLane fsyncs) {
         this.database = database;
         this.loop = loop;
-        this.syncs = syncs;
+        this.fsyncs = fsyncs;
     }
 
     /**
-     * Runs one short decision to its durable end, in whatever thread has the turn. Not to be called from a task of the loop.
+     * Runs one short decision to its durable end, on whichever thread holds the write lock. Not to be called from a task of the loop.
      *
      * @param who writes, for the log
      */
     Outcome write(String who, Decision decision) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, decision, null);
-        database.request(waiter);
-        waiter.awaitTurn();
+        database.writer().request(waiter);
+        waiter.awaitLock();
         if (waiter.granted) {
             lead(waiter, true);
         }
-        return waiter.awaitOutcome(syncs);
+        return waiter.awaitOutcome(fsyncs);
     }
 
     /**
      * Begins one short decision. It has its place among the writes when this returns, but need not be durable yet.
      *
-     * @param ended hears how it ended, on the loop
+     * @param ended receives the outcome, on the loop
      */
     void begin(String who, Decision decision, Consumer<Outcome> ended) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, decision, ended);
-        database.request(waiter);
-        waiter.awaitTurn();
+        database.writer().request(waiter);
+        waiter.awaitLock();
         if (waiter.granted) {
             lead(waiter, false);
         }
     }
 
-    /** As {@link #write}, in this thread, with the turn for as long as the lease lasts. */
+    /** As {@link #write}, in this thread, holding the write lock for as long as the lease lasts. */
     Outcome write(String who, Lease lease, Decision decision) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, lease, decision);
-        database.request(waiter);
-        waiter.awaitTurn();
+        database.writer().request(waiter);
+        waiter.awaitLock();
         if (waiter.granted) {
             Decision decided = decidedHere(decision);
             lease.finish();
             waiter.decision = decided;
             lead(waiter, true);
         }
-        return waiter.awaitOutcome(syncs);
+        return waiter.awaitOutcome(fsyncs);
     }
 
-    /** Decides now what is performed later; whoever may take the turn away does so before that. */
+    /** Runs the decision while the lease can still expire, and returns one that only repeats its result. */
     private Decision decidedHere(Decision decision) {
         try {
             Proposal proposal = decision.decide(database.store().head());
             return head -> proposal;
-        } catch (Throwable e) { // of the callback's own making; the turn has to go on to others
+        } catch (Throwable e) { // thrown by the callback; the lock must still be released
             return head -> {
                 throw Thrown.again(e);
             };
         }
     }
 
-    /** @param waits whether the caller is going to wait for the disk, and may as well sync */
+    /** @param waits whether the caller is going to wait for the disk, and may as well run the fsync */
     private void lead(Waiter waiter, boolean waits) {
         // A caller that was interrupted is no reason to disturb the statements of others.
         boolean interrupted = Thread.interrupted();
-        database.serve(waiter, (settle, isOnly) -> {
+        database.writer().serve(waiter, (settle, isOnly) -> {
             if (isOnly && waits) {
-                syncs.settleAndLead(settle);
+                fsyncs.settleAndLead(settle);
             } else {
                 loop.runSoon(settle);
             }
         });
-        database.release();
+        database.writer().release();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -107,7 +107,7 @@ public final class LocalWriter {
      */
     record Outcome(long commitId, @Nullable Throwable failure) {}
 
-    /** One waiting caller; told by other threads, read by the caller. */
+    /** One waiting caller; other threads set its fields and wake it. */
     private static final class Waiter implements Write {
         private final Thread thread;
         private final String who;
@@ -185,8 +185,8 @@ public final class LocalWriter {
             }
         }
 
-        /** Until it is its turn, or it needs none any more. */
-        void awaitTurn() {
+        /** Waits until the lock is granted, or an earlier holder has run the decision. */
+        void awaitLock() {
             boolean interrupted = false;
             while (!granted && outcome == null) {
                 LockSupport.park(this);
@@ -197,11 +197,11 @@ public final class LocalWriter {
             }
         }
 
-        Outcome awaitOutcome(SyncLane syncs) {
+        Outcome awaitOutcome(SyncLane fsyncs) {
             boolean interrupted = false;
             Outcome result = outcome;
             while (result == null) {
-                if (!syncs.help()) {
+                if (!fsyncs.help()) {
                     LockSupport.park(this);
                     interrupted |= Thread.interrupted();
                 }

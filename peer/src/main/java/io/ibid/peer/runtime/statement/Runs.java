@@ -31,7 +31,8 @@ final class Runs {
     }
 
     Statement prepare(String text, ExecuteOptions how) {
-        Statement statement = StatementThread.prepare(text, () -> database.prepare(text, options(how)));
+        Statement statement =
+                StatementThread.prepare(text, () -> database.statements().prepare(text, options(how)));
         rights.require(statement, how.caller());
         return statement;
     }
@@ -41,7 +42,8 @@ final class Runs {
     }
 
     Statement prepare(Request request, String text, ExecuteOptions how) {
-        Statement statement = StatementThread.prepare(text, () -> database.prepare(request, text, options(how)));
+        Statement statement =
+                StatementThread.prepare(text, () -> database.statements().prepare(request, text, options(how)));
         rights.require(statement, how.caller());
         return statement;
     }

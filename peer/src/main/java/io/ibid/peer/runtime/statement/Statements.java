@@ -232,7 +232,7 @@ public final class Statements {
     private <T> Committed<T> reading(TransactionOptions how, Function<TransactionScope, T> callback) {
         calls.enter(closedError);
         AtomicReference<@Nullable Runnable> ended = new AtomicReference<>();
-        loop.execute(() -> ended.set(database.watchReading(how.who())));
+        loop.execute(() -> ended.set(database.transactionWatch().watchReader(how.who())));
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
             return new Committed<>(callback.apply(TransactionScope.reading(runs, source)), snapshot.commitId());

@@ -8,27 +8,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right to write, first come, first served. Its holder decides, applies and writes on whatever thread it runs, then gives the turn
- * back without waiting for the disk.
+ * The write lock, granted first come, first served. The holder decides, applies and writes on whatever thread it runs, and then releases the
+ * lock without waiting for the disk.
  *
- * <p>A handover of the turn to a sleeping thread costs more than most writes. So the holder may go on with the {@linkplain
- * Write#isShared shared} writes right behind it, in their order (the combining of Hendler, Incze, Shavit and Tzafrir, "Flat
- * combining", 2010), for a bounded number and time: its own caller is waiting, too.
+ * <p>Handing the lock to a sleeping thread costs more than most writes. So the holder may also run the {@linkplain Write#isShared shared}
+ * writes queued right behind it, in their order (Hendler, Incze, Shavit and Tzafrir, "Flat combining", 2010). Their number and time are
+ * bounded, because the holder's own caller is waiting too.
  *
- * <p>Lock-free. A write is in the queue before it is counted, and whoever raises the count from 0 grants the first of the queue. So a
- * count above 0 means that the queue has a first. A write that was taken in passing leaves the count together with its holder,
- * which may be before it has entered it; the count is below 0 for that moment.
+ * <p>No method blocks. A write enters the queue before it is counted, and the thread that raises the count from 0 grants the lock to the head
+ * of the queue. So a count above 0 means that the queue is not empty. A combined write is subtracted from the count when its holder releases
+ * the lock. That may happen before the write was counted, and the count is below 0 for that moment.
  */
-final class WriterTurn {
+final class WriteLock {
 
-    /** Somebody's wish for the turn. */
+    /** A request for the lock. */
     static final class Claim {
         private final Write write;
         private final long sinceMs;
-        /** When the log was told last that it waits; 0: never. Loop. */
-        long toldWaitingMs;
-        /** When the log was told last that it holds the turn; 0: never. Loop. */
-        long toldHoldingMs;
+        /** When {@link TransactionWatch} last logged that this claim waits; 0: never. Loop only. */
+        long loggedWaitingMs;
+        /** When {@link TransactionWatch} last logged that this claim holds the lock; 0: never. Loop only. */
+        long loggedHoldingMs;
 
         private Claim(Write write, long sinceMs) {
             this.write = write;
@@ -40,12 +40,12 @@ final class WriterTurn {
             return write.expire(idleMs);
         }
 
-        /** For the log. */
+        /** The writer's name in the log. */
         String who() {
             return write.who();
         }
 
-        /** When it was wished for, monotonic. */
+        /** When the lock was requested, on the monotonic clock. */
         long sinceMs() {
             return sinceMs;
         }
@@ -57,14 +57,14 @@ final class WriterTurn {
     private volatile @Nullable Claim holder;
     private volatile long heldSinceMs;
     private volatile boolean closed;
-    /** The holder's. */
-    private int taken;
+    /** How many writes the holder has combined with its own. Lock holder only. */
+    private int combined;
 
-    WriterTurn(Clock clock) {
+    WriteLock(Clock clock) {
         this.clock = clock;
     }
 
-    /** Any thread. Calls {@link Write#granted}, now or later, on this thread or on another one, unless a holder takes the write in passing. */
+    /** Any thread. Calls {@link Write#granted}, now or later, on this thread or on another one, unless an earlier holder combines the write with its own. */
     void request(Write write) {
         waiting.add(new Claim(write, clock.monotonicMs()));
         if (counted.getAndIncrement() == 0) {
@@ -72,28 +72,28 @@ final class WriterTurn {
         }
     }
 
-    /** Holder. The next write, to be performed by the holder; null when it must wait for a turn of its own, or there is none. */
+    /** Lock holder. Removes the next write for the holder to perform; null when there is none, or it must acquire the lock itself. */
     @Nullable
     Write take() {
         Claim next = waiting.peek();
         if (next == null
                 || !next.write.isShared()
-                || StoreThreshold.COMBINED_WRITES.isReachedBy(taken)
+                || StoreThreshold.COMBINED_WRITES.isReachedBy(combined)
                 || StoreThreshold.COMBINED_WRITES_MS.isExceededBy(clock.monotonicMs() - heldSinceMs)
                 || !waiting.remove(next)) {
             return null;
         }
-        taken++;
+        combined++;
         return next.write;
     }
 
-    /** Holder. Gives the turn to the first in the queue. */
+    /** Lock holder. Grants the lock to the head of the queue. */
     void release() {
         if (holder == null) {
-            throw new AssertionError("the writer turn was released by somebody who does not hold it");
+            throw new AssertionError("the write lock was released while nobody held it");
         }
         holder = null;
-        if (counted.addAndGet(-1 - taken) > 0) {
+        if (counted.addAndGet(-1 - combined) > 0) {
             grant();
         }
     }
@@ -101,7 +101,7 @@ final class WriterTurn {
     private void grant() {
         Claim next = waiting.poll();
         if (next != null) {
-            taken = 0;
+            combined = 0;
             heldSinceMs = clock.monotonicMs();
             holder = next;
             next.write.granted();
@@ -110,7 +110,7 @@ final class WriterTurn {
         }
     }
 
-    /** Any thread. Takes the writes that wait out of the queue; no turn is granted from now on. */
+    /** Any thread. Removes the waiting writes; the lock is not granted from now on. */
     void close(Consumer<Write> refused) {
         closed = true;
         for (Claim claim = waiting.poll(); claim != null; claim = waiting.poll()) {
@@ -118,26 +118,25 @@ final class WriterTurn {
         }
     }
 
-    // ---- any thread, for the log: true a moment ago
+    // ---- Diagnostics: any thread, and possibly stale
 
-    /** Who has it now; null for nobody. */
+    /** Null while the lock is free. */
     @Nullable
     Claim holder() {
         return holder;
     }
 
-    /** Since when, monotonic. */
+    /** When the lock was last granted, on the monotonic clock. */
     long heldSinceMs() {
         return heldSinceMs;
     }
 
-    /** Who gets it next; null when nobody waits. */
+    /** The head of the queue; null when it is empty. */
     @Nullable
     Claim next() {
         return waiting.peek();
     }
 
-    /** How many wait. */
     int queueLength() {
         return waiting.size();
     }

@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-class WriterTurnTest {
+class WriteLockTest {
     private long nowMs;
-    private final WriterTurn turn = new WriterTurn(new Clock() {
+    private final WriteLock lock = new WriteLock(new Clock() {
         @Override
         public long wallMs() {
-            throw new AssertionError("how long a turn lasts has nothing to do with the time of day");
+            throw new AssertionError("how long a lock lasts has nothing to do with the time of day");
         }
 
         @Override
@@ -29,25 +29,25 @@ class WriterTurnTest {
     private final List<String> refused = new ArrayList<>();
 
     @Test
-    void the_turn_is_given_first_come_first_served() {
+    void the_lock_is_given_first_come_first_served() {
         request("a", "b", "C");
         assertThat(granted).containsExactly("a");
-        turn.release();
-        turn.release();
+        lock.release();
+        lock.release();
         assertThat(granted).containsExactly("a", "b", "C");
-        turn.release();
+        lock.release();
         request("d");
         assertThat(granted).containsExactly("a", "b", "C", "d");
     }
 
     @Test
-    void a_holder_takes_the_shared_writes_behind_it_in_their_order_but_never_one_behind_a_write_of_its_own_turn() {
+    void a_holder_takes_the_shared_writes_behind_it_in_their_order_but_never_one_behind_a_write_of_its_own_lock() {
         request("A", "b", "c", "D", "e");
         assertThat(taken()).containsExactly("b", "c");
-        turn.release();
+        lock.release();
         assertThat(granted).containsExactly("A", "D");
         assertThat(taken()).containsExactly("e");
-        turn.release();
+        lock.release();
         request("f");
         assertThat(granted).containsExactly("A", "D", "f");
     }
@@ -66,17 +66,17 @@ class WriterTurnTest {
             request("w" + i);
         }
         assertThat(taken()).hasSize(64);
-        turn.release();
+        lock.release();
         assertThat(granted).containsExactly("w0", "w65");
         assertThat(taken()).hasSize(34);
     }
 
     @Test
-    void a_holder_whose_turn_has_lasted_long_takes_no_more() {
+    void a_holder_whose_lock_has_lasted_long_takes_no_more() {
         request("a", "b");
         nowMs += 6;
         assertThat(taken()).isEmpty();
-        turn.release();
+        lock.release();
         assertThat(granted).containsExactly("a", "b");
         request("c");
         assertThat(taken()).containsExactly("c");
@@ -85,10 +85,10 @@ class WriterTurnTest {
     @Test
     void closing_refuses_who_waits_and_lets_the_holder_end() {
         request("a", "b", "C");
-        turn.close(write -> refused.add(write.toString()));
+        lock.close(write -> refused.add(write.toString()));
         assertThat(refused).containsExactly("b", "C");
         assertThat(taken()).isEmpty();
-        turn.release();
+        lock.release();
         assertThat(granted).containsExactly("a");
     }
 
@@ -128,18 +128,18 @@ class WriterTurnTest {
 
         void write(int thread, int number, boolean isShared) {
             CrowdWrite own = new CrowdWrite(thread, number, isShared, Thread.currentThread());
-            turn.request(own);
+            lock.request(own);
             while (!own.isGranted && !own.isDone) {
                 LockSupport.park(this);
             }
             if (own.isGranted) {
                 faults.addAndGet(holders.getAndIncrement());
                 perform(own);
-                for (Write next = turn.take(); next != null; next = turn.take()) {
+                for (Write next = lock.take(); next != null; next = lock.take()) {
                     perform((CrowdWrite) next);
                 }
                 holders.decrementAndGet();
-                turn.release();
+                lock.release();
             }
         }
 
@@ -196,16 +196,16 @@ class WriterTurnTest {
         }
     }
 
-    /** Capitals need a turn of their own. */
+    /** Capitals need a lock of their own. */
     private void request(String... names) {
         for (String name : names) {
-            turn.request(new Named(name));
+            lock.request(new Named(name));
         }
     }
 
     private List<String> taken() {
         List<String> taken = new ArrayList<>();
-        for (Write write = turn.take(); write != null; write = turn.take()) {
+        for (Write write = lock.take(); write != null; write = lock.take()) {
             taken.add(write.toString());
         }
         return taken;

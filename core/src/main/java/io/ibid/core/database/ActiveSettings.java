@@ -1,0 +1,59 @@
+package io.ibid.core.database;
+
+import io.ibid.core.live.LiveQueries;
+import io.ibid.core.mesh.Presence;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.shared.InitialSync;
+
+/** Puts the system parameters into effect: derives the settings of statements, and updates the parts that keep a copy of a parameter. */
+final class ActiveSettings {
+    private final Parameters parameters;
+    private final SyncEngine sync;
+    private final Presence presence;
+    private final LiveQueries liveQueries;
+    /** Derived from the values that were read last. */
+    private volatile StatementSettings cached;
+    /** The settings with which observers computed their results. Loop only. */
+    private ReadSettings observed;
+
+    ActiveSettings(Parameters parameters, SyncEngine sync, Presence presence, LiveQueries liveQueries) {
+        this.parameters = parameters;
+        this.sync = sync;
+        this.presence = presence;
+        this.liveQueries = liveQueries;
+        this.cached = StatementSettings.of(parameters.current(), sync);
+        this.observed = cached.reading();
+    }
+
+    /** Any thread. */
+    StatementSettings current() {
+        StatementSettings settings = cached;
+        ParameterValues values = parameters.current();
+        if (settings.values() != values) {
+            settings = StatementSettings.of(values, sync);
+            cached = settings;
+        }
+        return settings;
+    }
+
+    /** Loop. */
+    void apply() {
+        ParameterValues values = parameters.current();
+        sync.restrictTo(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));
+        sync.tombstones().keepFor(DatabaseConfig.tombstoneHours(values));
+        sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
+        sync.show(InitialSync.of(values));
+        presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
+        sync.status()
+                .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
+        ReadSettings reading = current().reading();
+        if (!reading.equals(observed)) {
+            observed = reading;
+            liveQueries.readingChanged();
+        }
+    }
+}

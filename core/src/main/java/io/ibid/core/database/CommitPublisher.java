@@ -1,0 +1,44 @@
+package io.ibid.core.database;
+
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.read.Published;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Makes each durable commit visible: first to readers, then to observers, then to listeners, and last to sync sessions. Loop only. */
+sealed class CommitPublisher implements CommitPipeline.Publisher permits PrematurePublisher {
+    private final Store store;
+    private final Consumer<Commit> observers;
+    private final List<Consumer<Commit>> listeners = new ArrayList<>();
+    private final Consumer<Commit> sessions;
+
+    CommitPublisher(Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
+        this.store = store;
+        this.observers = observers;
+        this.sessions = sessions;
+    }
+
+    void listen(Consumer<Commit> listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void publish(Commit commit) {
+        store.publish(commit);
+        observers.accept(commit);
+        listeners.forEach(listener -> listener.accept(commit));
+        sessions.accept(commit);
+    }
+
+    @Override
+    public void publish(Published state) {
+        store.show(state);
+    }
+
+    /** Any thread. The snapshot from which remote peers are served; the caller closes it. */
+    Published snapshotForSessions() {
+        return store.published();
+    }
+}

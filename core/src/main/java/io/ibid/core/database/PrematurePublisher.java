@@ -1,0 +1,53 @@
+package io.ibid.core.database;
+
+import static io.ibid.core.error.Ablation.Switch.EARLYSEND;
+import static io.ibid.core.error.Ablation.Switch.OBSEARLY;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.read.Published;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A deliberately faulty publisher, which only the simulator switches on: observers (OBSEARLY) or sessions (EARLYSEND) see each commit before
+ * its fsync. It lives in the core because no wrapper around the environment sees a commit before it is published.
+ */
+final class PrematurePublisher extends CommitPublisher {
+    private final Consumer<Commit> earlyObservers;
+    private final @Nullable Consumer<Commit> earlySessions;
+    /** With EARLYSEND, the state after the newest written commit. */
+    private @Nullable Published head;
+
+    static boolean isEnabled(Ablation ablation) {
+        return ablation.has(OBSEARLY) || ablation.has(EARLYSEND);
+    }
+
+    PrematurePublisher(Ablation ablation, Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
+        super(
+                store,
+                ablation.has(OBSEARLY) ? commit -> {} : observers,
+                ablation.has(EARLYSEND) ? commit -> {} : sessions);
+        this.earlyObservers = ablation.has(OBSEARLY) ? observers : commit -> {};
+        this.earlySessions = ablation.has(EARLYSEND) ? sessions : null;
+    }
+
+    @Override
+    public void written(Commit commit) {
+        earlyObservers.accept(commit);
+        if (earlySessions != null) {
+            Published previous = head;
+            head = commit.after().acquire();
+            if (previous != null) {
+                previous.close();
+            }
+            earlySessions.accept(commit);
+        }
+    }
+
+    @Override
+    Published snapshotForSessions() {
+        return head == null ? super.snapshotForSessions() : head.acquire();
+    }
+}

@@ -1,0 +1,212 @@
+package io.ibid.core.database;
+
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Need;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.read.Published;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Takes each write from its decision to its durable outcome. A write queues for the {@link WriteLock}. The holder decides and writes the change
+ * on its own thread, and releases the lock without waiting for the disk. The loop then passes the change to the {@link CommitPipeline}, which
+ * fsyncs and publishes it. Each method names its thread: the loop, the lock holder or any thread.
+ *
+ * <p>After a failed write or fsync it is unknown what the disk holds. The database then stays readable at the published snapshot and rejects
+ * every write with {@code store/backend} until it is opened again.
+ */
+public final class WritePath implements Writer {
+    private static final Logger LOG = Logs.of(WritePath.class);
+
+    /** Carries the writes that a lock holder has performed to the loop. */
+    @FunctionalInterface
+    public interface Handoff {
+
+        /**
+         * Lock holder. Called after each write.
+         *
+         * @param settle must run on the loop, in the order of these calls and before the writes of the next holder
+         * @param isOnly whether this is the holder's only write, so that nobody but its owner is about to wait for the fsync
+         */
+        void performed(Runnable settle, boolean isOnly);
+    }
+
+    /** What the lock holder did for one write. Nothing of it is durable yet. */
+    private sealed interface Outcome {
+        record Committed(Commit commit) implements Outcome {}
+
+        /** @param wroteBatch whether something other than documents was written, such as a resume token */
+        record NoCommit(long headCommit, boolean wroteBatch) implements Outcome {}
+
+        /** A new state without a commit, such as a step of an index build. The snapshot is acquired. */
+        record NewState(Published state) implements Outcome {}
+
+        /** The write was refused or has failed, and waits for no fsync. */
+        record Rejected(Decided decided) implements Outcome {}
+    }
+
+    private final Store store;
+    private final Offload offload;
+    private final Ablation ablation;
+    private final WriteLock lock;
+    private final TransactionWatch watch;
+    private final CommitPipeline pipeline;
+    /** Why the database is read-only; null while it accepts writes. Never reset. */
+    private volatile @Nullable Throwable readOnlyCause;
+
+    WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
+        this.store = store;
+        this.offload = env.offload();
+        this.ablation = config.ablation();
+        this.lock = new WriteLock(env.clock());
+        this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
+        this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, this::makeReadOnly);
+    }
+
+    @Override
+    public void submit(Decision decision, Consumer<Decided> done) {
+        request(new BackgroundWrite(this, decision, false, done));
+    }
+
+    /** Any thread. As {@link #submit}, for a short decision that an earlier lock holder may run; see {@link Write#isShared}. */
+    public void submitShared(Decision decision, Consumer<Decided> done) {
+        request(new BackgroundWrite(this, decision, true, done));
+    }
+
+    /** Any thread. Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision. */
+    public void request(Write write) {
+        lock.request(write);
+        watch.onLockRequested();
+    }
+
+    /** Lock holder. Performs the granted write, and then the shared writes queued right behind it. The caller must then {@link #release}. */
+    public void serve(Write granted, Handoff handoff) {
+        Write next = granted;
+        while (next != null) {
+            Write write = next;
+            Outcome outcome = perform(write.decision());
+            next = lock.take();
+            handoff.performed(() -> settle(outcome, write::done), write == granted && next == null);
+        }
+    }
+
+    /** Lock holder, after it has handed all its writes to the loop. Grants the lock to the next write in the queue. */
+    public void release() {
+        lock.release();
+    }
+
+    /** Lock holder. Decides and writes one change, without waiting for the disk. */
+    private Outcome perform(Decision decision) {
+        Throwable cause = readOnlyCause;
+        if (cause != null) {
+            return failed(new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "The database is read-only since its storage failed (" + cause.getMessage()
+                            + "); open it again to write",
+                    cause));
+        }
+        try {
+            return switch (decision.decide(store.head())) {
+                case Need need -> new Outcome.Rejected(new Decided.Needed(need));
+                case Change change -> write(change);
+            };
+        } catch (Throwable e) { // any error, of a statement, an application or an invariant, goes to the write's owner
+            write(Change.NOTHING); // frees the memory and the spill table of an abandoned transaction
+            return failed(e);
+        }
+    }
+
+    private Outcome write(Change change) {
+        try {
+            @Nullable Commit commit = store.write(change);
+            if (change instanceof Change.Indexing || change instanceof Change.Renewal) {
+                return new Outcome.NewState(store.written().acquire());
+            }
+            return commit == null
+                    ? new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING))
+                    : new Outcome.Committed(commit);
+        } catch (RuntimeException | Error e) { // a batch is atomic, but it is unknown whether this one was written
+            makeReadOnly(e);
+            return failed(e);
+        }
+    }
+
+    private static Outcome failed(Throwable cause) {
+        return new Outcome.Rejected(new Decided.Failed(cause));
+    }
+
+    /** Loop, in the order of the writes. Calls {@code done} once the outcome is durable and published. */
+    private void settle(Outcome outcome, Consumer<Decided> done) {
+        switch (outcome) {
+            case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
+            case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
+                if (ablation.has(Ablation.Switch.SAMEACK)) {
+                    done.accept(new Decided.NothingToDo(headCommit));
+                } else {
+                    pipeline.after(headCommit, wroteBatch, done);
+                }
+            }
+            case Outcome.NewState(Published state) -> pipeline.changed(state, done);
+            case Outcome.Rejected(Decided decided) -> done.accept(decided);
+        }
+    }
+
+    /** Any thread. Rejects all writes from now on, because the storage has failed or an invariant is broken. */
+    public void makeReadOnly(Throwable cause) {
+        if (readOnlyCause == null) {
+            readOnlyCause = cause;
+            LOG.error("The storage failed; the database is read-only until it is opened again", cause);
+        }
+    }
+
+    TransactionWatch watch() {
+        return watch;
+    }
+
+    /** Fails the writes that still wait for the lock. The loop has ended. */
+    void close() {
+        IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
+        lock.close(write -> write.done(new Decided.Failed(closed)));
+    }
+
+    /** A write for which no thread waits: when the lock is granted, a worker performs it. */
+    private record BackgroundWrite(WritePath path, Decision decision, boolean isShared, Consumer<Decided> onDone)
+            implements Write {
+
+        @Override
+        public String who() {
+            return "Ibid itself";
+        }
+
+        @Override
+        public void granted() {
+            // The loop settles all of the worker's writes in one task, when the worker has finished.
+            List<Runnable> settles = new ArrayList<>();
+            path.offload.run(() -> path.serve(this, (settle, isOnly) -> settles.add(settle)), failure -> {
+                settles.forEach(Runnable::run);
+                if (settles.isEmpty() && failure != null) {
+                    done(new Decided.Failed(failure));
+                }
+                path.release();
+            });
+        }
+
+        @Override
+        public void done(Decided decided) {
+            onDone.accept(decided);
+        }
+    }
+}
