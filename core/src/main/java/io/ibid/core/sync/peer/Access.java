@@ -8,16 +8,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a partner may have and may change: asked for every document before it is sent and before it is taken, in this order, on the
- * current version. Decided by names and ids alone. Besides the sync scopes this version has one rule, {@link #ALL}; credentials will bring
- * others.
+ * What a remote peer may read and write. It is consulted for every document before the document is sent or accepted, and decides by collection
+ * and id alone. Apart from the sync scopes of {@link ScopedAccess}, production has only one rule, {@link #ALL}.
  */
 public interface Access {
 
-    /** Everybody may do everything. */
+    /** Every peer may read and write everything. */
     Access ALL = new Access() {
         @Override
-        public boolean isInScope(RemotePeer partner, String collection) {
+        public boolean isInScope(RemotePeer remote, String collection) {
             return true;
         }
 
@@ -27,47 +26,47 @@ public interface Access {
         }
 
         @Override
-        public boolean mayRead(RemotePeer partner, DocumentKey key) {
+        public boolean mayRead(RemotePeer remote, DocumentKey key) {
             return true;
         }
 
         @Override
-        public boolean mayReadAll(RemotePeer partner, String collection) {
+        public boolean mayReadAll(RemotePeer remote, String collection) {
             return true;
         }
 
         @Override
-        public boolean mayWrite(RemotePeer partner, DocumentKey key) {
+        public boolean mayWrite(RemotePeer remote, DocumentKey key) {
             return true;
         }
     };
 
-    /** Whether this device sends the collection to such a partner at all. */
-    boolean isInScope(RemotePeer partner, String collection);
+    /** Whether this device sends the collection to this kind of peer at all. */
+    boolean isInScope(RemotePeer remote, String collection);
 
-    /** The collections that are not in everybody's scope. */
+    /** The collections that are out of scope for some peers. */
     SortedSet<String> scopedCollections();
 
-    /** Whether the partner may have the document. */
-    boolean mayRead(RemotePeer partner, DocumentKey key);
+    /** Whether the remote peer may receive the document. */
+    boolean mayRead(RemotePeer remote, DocumentKey key);
 
     /** Whether {@link #mayRead} is true for every document of the collection. */
-    default boolean mayReadAll(RemotePeer partner, String collection) {
+    default boolean mayReadAll(RemotePeer remote, String collection) {
         return false;
     }
 
     /**
-     * What stands for the partner's right to read, per collection of which it may not read all: a number above 1. With another number than
-     * in the session before, both compare what they have of the collection. The same throughout a session: who gets other rights greets anew.
+     * For each collection that the remote peer may read only in part, a tag above 1 that identifies its permissions. If a tag differs from the
+     * previous session's, the peers reconcile the collection. Tags are constant within a session: a peer with new permissions reconnects.
      */
-    default SortedMap<String, Long> readRules(RemotePeer partner) {
+    default SortedMap<String, Long> readRules(RemotePeer remote) {
         return Collections.emptySortedMap();
     }
 
-    /** Whether a change of the document is taken from the partner. */
-    boolean mayWrite(RemotePeer partner, DocumentKey key);
+    /** Whether the remote peer's changes to the document are accepted. */
+    boolean mayWrite(RemotePeer remote, DocumentKey key);
 
-    /** Which documents this device itself may have; null: all. What it has of others leaves it once a server has it. */
+    /** The documents that this device itself may hold; null for all. It evicts the others once a server has them. */
     default @Nullable Predicate<DocumentKey> own() {
         return null;
     }

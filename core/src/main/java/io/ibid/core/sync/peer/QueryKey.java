@@ -6,12 +6,12 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 
 /**
- * Names a query in tokens and tables: canonical text and arguments. The query for everything has no text. A large query
- * is named by its collection and a hash, because every unit rewrites the token and compares its keys.
+ * Identifies a query in tokens and tables, by its canonical text and arguments. The query for everything has no text. A large query is
+ * identified by its collection and a hash, because every unit rewrites the token and compares its keys.
  */
 public record QueryKey(String text, Value.Struct arguments) implements Comparable<QueryKey> {
 
-    /** All user collections: what a server takes. */
+    /** All user collections: the subscription of a server. */
     public static final QueryKey EVERYTHING = new QueryKey("", Value.Struct.EMPTY);
 
     public static QueryKey of(SubscriptionQuery query) {
@@ -27,7 +27,6 @@ public record QueryKey(String text, Value.Struct arguments) implements Comparabl
         return text.isEmpty();
     }
 
-    /** The collection that it selects from. */
     public String collection() {
         return SubscriptionQuery.ofCanonical(text, arguments).collection();
     }

@@ -19,17 +19,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a receiver has of a supplier: everything that the complete queries selected at the supplier's commit. It is stored in the batch of
- * the data it speaks of, so it is exact, and an older one is always valid too. Immutable.
+ * A receiver's position in a sender's history: the receiver has all that the complete queries selected at the sender's commit. The token
+ * is stored in the same batch as that data, so it is never ahead of it, and an older token stays valid. Immutable.
  *
- * @param commit the supplier's
- * @param chain the first bytes of the supplier's commit chain there
- * @param asOf the receiver's own commit up to which the supplier knew of evictions: those after it must be told again
- * @param complete the queries it holds for
- * @param tags what the supplier's filter was, see {@code FilterTags}
- * @param parked queries that were complete once and are wanted no more, and where they stood: wanting one again goes on from there
- * @param comparedMs since 1970, when all that is complete was last compared with the supplier; 0 when that is not known
- * @param partial a download that is shown before it has ended; null for none
+ * @param commit the sender's commit
+ * @param chain the first bytes of the sender's commit chain at that commit
+ * @param asOf the receiver's own commit up to which the sender knows of evictions; later ones must be reported again
+ * @param complete the queries that the token covers
+ * @param tags the tags of the sender's filter, by collection
+ * @param parked cancelled queries that were complete, with the positions from which they resume if they are subscribed again
+ * @param comparedMs the wall time of the last anti-entropy round with the sender; 0 if unknown
+ * @param partial the backfill of a progressive initial sync; null for none
  */
 public record ResumeToken(
         long commit,
@@ -41,10 +41,10 @@ public record ResumeToken(
         long comparedMs,
         @Nullable Partial partial) {
     /**
-     * A download of which a part is applied.
+     * A backfill of which a part is already applied.
      *
-     * @param reached how far it is; null when it has to begin again should it break off
-     * @param tags the supplier's filter then
+     * @param reached where it resumes after an interruption; null if it must start again
+     * @param tags the sender's filter at that point
      */
     public record Partial(
             SortedSet<QueryKey> queries, Message.@Nullable Milestone reached, SortedMap<String, Long> tags) {
@@ -56,18 +56,16 @@ public record ResumeToken(
     }
 
     /**
-     * Where a query stood in the supplier's history.
+     * The position of a parked query in the sender's history.
      *
-     * @param tag of its collection there
-     * @param untilMs since 1970; later nobody is expected to come back to it
+     * @param tag the tag of its collection's filter at the commit
+     * @param untilMs the wall time at which it expires
      */
     public record Mark(long commit, int chain, long tag, long untilMs) {}
 
     private static final int FORMAT = 5;
-    /** Without {@link #partial}. */
-    private static final int FORMAT_WHOLE = 4;
-    /** And without {@link #comparedMs}. */
-    private static final int OLDER_FORMAT = 3;
+    private static final int FORMAT_WITHOUT_PARTIAL = 4;
+    private static final int FORMAT_WITHOUT_COMPARED = 3;
 
     public ResumeToken {
         complete = Collections.unmodifiableSortedSet(new TreeSet<>(complete));
@@ -86,9 +84,9 @@ public record ResumeToken(
         out.varint(tags.size());
         tags.forEach((collection, tag) -> out.text(collection).fixed64(tag));
         out.varint(parked.size());
-        parked.forEach((key, mark) -> {
+        parked.forEach((key, position) -> {
             write(out, key);
-            out.varint(mark.commit()).fixed32(mark.chain()).fixed64(mark.tag()).varint(mark.untilMs());
+            out.varint(position.commit()).fixed32(position.chain()).fixed64(position.tag()).varint(position.untilMs());
         });
         out.varint(comparedMs);
         if (partial == null) {
@@ -117,15 +115,11 @@ public record ResumeToken(
         Cbor.write(out, key.arguments());
     }
 
-    /**
-     * The token of these bytes.
-     *
-     * @throws MalformedException when {@link #encode} did not write them
-     */
+    /** @throws MalformedException if the bytes are no token of a known format */
     public static ResumeToken decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
-        if (format < OLDER_FORMAT || format > FORMAT) {
+        if (format < FORMAT_WITHOUT_COMPARED || format > FORMAT) {
             throw new MalformedException("a resume token of an unknown format");
         }
         long commit = in.varint();
@@ -138,8 +132,8 @@ public record ResumeToken(
             QueryKey key = readKey(in);
             parked.put(key, new Mark(in.varint(), in.fixed32(), in.fixed64(), in.varint()));
         }
-        long comparedMs = format > OLDER_FORMAT ? in.varint() : 0;
-        Partial partial = format > FORMAT_WHOLE && in.u8() == 1 ? readPartial(in) : null;
+        long comparedMs = format > FORMAT_WITHOUT_COMPARED ? in.varint() : 0;
+        Partial partial = format > FORMAT_WITHOUT_PARTIAL && in.u8() == 1 ? readPartial(in) : null;
         in.expectEnd();
         return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, partial);
     }
@@ -180,7 +174,7 @@ public record ResumeToken(
         throw new MalformedException("arguments of a query that are no struct");
     }
 
-    /** The token after a unit: these queries stand at its commit, the others where they stood. */
+    /** Returns the token after a unit. The given queries are complete at the new commit, and those that no longer are become parked. */
     public ResumeToken advanced(
             long newCommit,
             int newChain,
@@ -195,12 +189,12 @@ public record ResumeToken(
                 newAsOf,
                 nowComplete,
                 newTags,
-                parkedBut(nowComplete, nowMs),
+                parkAllExcept(nowComplete, nowMs),
                 comparedMs,
                 hasEnded ? null : partial);
     }
 
-    /** The token while only these queries are wanted: the others are parked from now on, and what was parked too long is dropped. */
+    /** Parks the queries that are not among the wanted ones, and drops parked queries that have expired. */
     public ResumeToken restrictedTo(SortedSet<QueryKey> wanted, long nowMs) {
         SortedSet<QueryKey> stillComplete = new TreeSet<>(complete);
         stillComplete.retainAll(wanted);
@@ -210,12 +204,12 @@ public record ResumeToken(
                 asOf,
                 stillComplete,
                 tags,
-                parkedBut(stillComplete, nowMs),
+                parkAllExcept(stillComplete, nowMs),
                 comparedMs,
                 partial == null ? null : partial.restrictedTo(wanted));
     }
 
-    private SortedMap<QueryKey, Mark> parkedBut(SortedSet<QueryKey> nowComplete, long nowMs) {
+    private SortedMap<QueryKey, Mark> parkAllExcept(SortedSet<QueryKey> nowComplete, long nowMs) {
         SortedMap<QueryKey, Mark> nowParked = new TreeMap<>(parked);
         for (QueryKey key : complete) {
             // A server always wants everything.
@@ -230,11 +224,11 @@ public record ResumeToken(
             }
         }
         nowParked.keySet().removeAll(nowComplete);
-        // A clock that was set back would keep them for longer.
+        // A clock that was set back must not keep them for longer.
         nowParked
                 .values()
-                .removeIf(mark -> SyncThreshold.PARKED_QUERY_MS.observe(mark.untilMs() <= nowMs)
-                        || mark.untilMs() > nowMs + SyncThreshold.PARKED_QUERY_MS.value());
+                .removeIf(position -> SyncThreshold.PARKED_QUERY_MS.observe(position.untilMs() <= nowMs)
+                        || position.untilMs() > nowMs + SyncThreshold.PARKED_QUERY_MS.value());
         while (SyncThreshold.PARKED_QUERIES.isExceededBy(nowParked.size())) {
             nowParked.remove(oldest(nowParked));
         }
@@ -248,7 +242,7 @@ public record ResumeToken(
                 .getKey();
     }
 
-    /** Without the queries on these collections. */
+    /** Drops the queries on these collections. */
     public ResumeToken without(List<String> collections) {
         SortedSet<QueryKey> stillComplete = new TreeSet<>(complete);
         stillComplete.removeIf(key -> collections.contains(key.collection()));
@@ -257,23 +251,23 @@ public record ResumeToken(
         return new ResumeToken(commit, chain, asOf, stillComplete, tags, stillParked, comparedMs, null);
     }
 
-    /** Without what eviction has made untrue: parked queries promise documents that are gone. */
+    /** Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted documents. */
     public ResumeToken withoutParked() {
-        Partial begun = partial == null ? null : new Partial(partial.queries(), null, partial.tags());
-        return new ResumeToken(commit, chain, asOf, complete, tags, new TreeMap<>(), comparedMs, begun);
+        Partial restarted = partial == null ? null : new Partial(partial.queries(), null, partial.tags());
+        return new ResumeToken(commit, chain, asOf, complete, tags, new TreeMap<>(), comparedMs, restarted);
     }
 
-    /** The same, once all that is complete was compared. */
+    /** Records an anti-entropy round. */
     public ResumeToken comparedAt(long nowMs) {
         return new ResumeToken(commit, chain, asOf, complete, tags, parked, nowMs, partial);
     }
 
-    /** The token while a part of a download is shown. */
-    public ResumeToken showing(Partial some) {
-        return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, some);
+    /** Records the progress of a progressive initial sync. */
+    public ResumeToken showing(Partial backfill) {
+        return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, backfill);
     }
 
-    /** The tags of a supplier's filter once some of them have changed. */
+    /** Applies changes to the tags of a sender's filter. A tag of 0 removes the entry. */
     public static SortedMap<String, Long> merged(SortedMap<String, Long> tags, SortedMap<String, Long> changes) {
         if (changes.isEmpty()) {
             return tags;

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The fields by which this database and the partners that it has met select documents. Tombstones keep their last values, so that a deletion finds
- * its way to who would have wanted the document. Added to on the loop, read by any thread.
+ * The fields that the subscriptions of this database and its remote peers filter on. Tombstones keep the last values of these fields, so
+ * that a deletion reaches the peers that subscribed to the document. Updated on the loop, read by any thread.
  */
 public final class RoutingFields implements HintFields {
     private volatile SortedMap<String, SortedSet<String>> byCollection = Collections.emptySortedMap();
 
-    /** Somebody selects by this query. Of too many fields the first ones count: a hint has little room. */
+    /** Adds the query's fields. Beyond the limits the first ones win, because a tombstone's hint is small. */
     public void add(SubscriptionQuery query) {
         SortedSet<String> known = of(query.collection());
         SortedSet<String> more = new TreeSet<>(known);

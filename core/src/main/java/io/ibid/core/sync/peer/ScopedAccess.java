@@ -11,20 +11,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Puts this device's own sync scopes before all other rules. They decide what it sends, to the direct partner alone, whatever
- * that one subscribes to or may read; what it takes they leave alone. The scopes may change at any time. What devices tell of themselves goes to
- * servers, and from there only back to the device that it is about; only that device and servers may write it. Loop only.
+ * Applies this device's sync scopes before all other rules. Scopes limit what the device sends to a directly connected peer, whatever that
+ * peer subscribes to or may read. They do not limit what the device accepts, and they may change at any time.
+ *
+ * <p>A device's document in {@code __small_peer_info} goes only to servers, and from there only back to that device. Only that device and
+ * servers may write it. Loop only.
  */
 public final class ScopedAccess implements Access {
     private final Access rules;
-    private final PeerKey own;
+    private final PeerKey self;
     private final boolean isServer;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
 
-    /** @param isServer whether this is a server */
-    public ScopedAccess(Access rules, PeerKey own, boolean isServer) {
+    /** @param isServer whether this peer is a server */
+    public ScopedAccess(Access rules, PeerKey self, boolean isServer) {
         this.rules = rules;
-        this.own = own;
+        this.self = self;
         this.isServer = isServer;
     }
 
@@ -37,11 +39,11 @@ public final class ScopedAccess implements Access {
     }
 
     @Override
-    public boolean isInScope(RemotePeer partner, String collection) {
+    public boolean isInScope(RemotePeer remote, String collection) {
         boolean isAdmitted = isPeerInfo(collection)
-                ? isServer || partner.isServer()
-                : scopes.of(collection).admits(partner.isServer());
-        return isAdmitted && rules.isInScope(partner, collection);
+                ? isServer || remote.isServer()
+                : scopes.of(collection).admits(remote.isServer());
+        return isAdmitted && rules.isInScope(remote, collection);
     }
 
     @Override
@@ -52,16 +54,16 @@ public final class ScopedAccess implements Access {
     }
 
     @Override
-    public boolean mayRead(RemotePeer partner, DocumentKey key) {
-        return (!isPeerInfo(key.collection()) || sendsPeerInfo(partner, key)) && rules.mayRead(partner, key);
+    public boolean mayRead(RemotePeer remote, DocumentKey key) {
+        return (!isPeerInfo(key.collection()) || sendsPeerInfo(remote, key)) && rules.mayRead(remote, key);
     }
 
-    private boolean sendsPeerInfo(RemotePeer partner, DocumentKey key) {
-        return isServer ? ownsPeerInfo(partner, key) : partner.isServer() && isAbout(own, key);
+    private boolean sendsPeerInfo(RemotePeer remote, DocumentKey key) {
+        return isServer ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
     }
 
-    private static boolean ownsPeerInfo(RemotePeer partner, DocumentKey key) {
-        return partner.isServer() || isAbout(partner.peerKey(), key);
+    private static boolean ownsPeerInfo(RemotePeer remote, DocumentKey key) {
+        return remote.isServer() || isAbout(remote.peerKey(), key);
     }
 
     private static boolean isPeerInfo(String collection) {
@@ -73,17 +75,17 @@ public final class ScopedAccess implements Access {
     }
 
     @Override
-    public boolean mayReadAll(RemotePeer partner, String collection) {
-        return (!isPeerInfo(collection) || (isServer && partner.isServer())) && rules.mayReadAll(partner, collection);
+    public boolean mayReadAll(RemotePeer remote, String collection) {
+        return (!isPeerInfo(collection) || (isServer && remote.isServer())) && rules.mayReadAll(remote, collection);
     }
 
     @Override
-    public SortedMap<String, Long> readRules(RemotePeer partner) {
-        return rules.readRules(partner);
+    public SortedMap<String, Long> readRules(RemotePeer remote) {
+        return rules.readRules(remote);
     }
 
     @Override
-    public boolean mayWrite(RemotePeer partner, DocumentKey key) {
-        return (!isPeerInfo(key.collection()) || ownsPeerInfo(partner, key)) && rules.mayWrite(partner, key);
+    public boolean mayWrite(RemotePeer remote, DocumentKey key) {
+        return (!isPeerInfo(key.collection()) || ownsPeerInfo(remote, key)) && rules.mayWrite(remote, key);
     }
 }

@@ -2,11 +2,10 @@ package io.ibid.core.sync.peer;
 
 import io.ibid.core.store.image.Token;
 
-/** What may be known of stored resume tokens beyond the sessions. Stateless. */
+/** Reads stored resume tokens for the store, which treats them as opaque bytes. */
 public final class StoredTokens {
     private StoredTokens() {}
 
-    /** Our own commit up to which the supplier of a resume token was told of evictions. */
     public static long evictionsToldUpTo(Token token) {
         return ResumeToken.decode(token.bytes()).asOf();
     }

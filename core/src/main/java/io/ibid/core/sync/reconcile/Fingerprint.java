@@ -1,12 +1,11 @@
 package io.ibid.core.sync.reconcile;
 
 /**
- * What a set of items comes to: their number and the sum of their hashes modulo 2^128. The hashes are keyed anew for each session, so
- * nobody can prepare documents whose sums collide.
+ * The summary of a set of items: their number, and the sum of their hashes modulo 2^128. The hashes are keyed anew for each session, so an
+ * attacker cannot prepare documents whose sums collide.
  */
 public record Fingerprint(long count, long high, long low) {
 
-    /** Of nothing. */
     public static final Fingerprint EMPTY = new Fingerprint(0, 0, 0);
 
     Fingerprint plus(long itemHigh, long itemLow) {

@@ -8,18 +8,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of hashes in about ten bits each, that takes one hash in 256 for a member which is none: a Golomb-Rice set. The hashes are scaled to
- * 256 places per member, sorted, and their distances written: the quotient by 256 in unary, the rest in eight bits, most significant bit
- * first. Immutable.
+ * A Golomb-Rice coded set of hashes, with about ten bits for each and a false positive rate of 1 in 256. The hashes are scaled to 256
+ * slots for each member and sorted. Each difference is written as its quotient by 256 in unary and its remainder in eight bits, most
+ * significant bit first. Immutable.
  */
 public final class HashFilter {
-    private static final int REST_BITS = 8;
+    private static final int REMAINDER_BITS = 8;
 
-    /** Ascending, below 256 times their number. */
-    private final int[] places;
+    /** The slots of the members: ascending, and below 256 times their number. */
+    private final int[] slots;
 
-    private HashFilter(int[] places) {
-        this.places = places;
+    private HashFilter(int[] slots) {
+        this.slots = slots;
     }
 
     /** The filter of the first {@code size} hashes. */
@@ -27,37 +27,37 @@ public final class HashFilter {
         if (size > SyncThreshold.HELD_FILTER_ITEMS.value()) {
             throw new IllegalArgumentException("a filter of " + size + " hashes");
         }
-        int[] places = new int[size];
+        int[] slots = new int[size];
         for (int i = 0; i < size; i++) {
-            places[i] = place(hashes[i], size);
+            slots[i] = slot(hashes[i], size);
         }
-        Arrays.sort(places);
-        return new HashFilter(places);
+        Arrays.sort(slots);
+        return new HashFilter(slots);
     }
 
-    private static int place(long hash, int size) {
-        return (int) Math.unsignedMultiplyHigh(hash, (long) size << REST_BITS);
+    private static int slot(long hash, int size) {
+        return (int) Math.unsignedMultiplyHigh(hash, (long) size << REMAINDER_BITS);
     }
 
     public int size() {
-        return places.length;
+        return slots.length;
     }
 
-    /** Whether the hash is in the set; true for some that are not. */
+    /** True for every member, and for some other hashes. */
     public boolean mayContain(long hash) {
-        return Arrays.binarySearch(places, place(hash, places.length)) >= 0;
+        return Arrays.binarySearch(slots, slot(hash, slots.length)) >= 0;
     }
 
-    /** Appends number and bits. */
+    /** Writes the number of members and their bits. */
     public void write(ByteWriter out) {
-        out.varint(places.length);
+        out.varint(slots.length);
         int accumulated = 0;
         int bits = 0;
         int before = 0;
-        for (int place : places) {
-            int distance = place - before;
-            before = place;
-            for (int quotient = distance >>> REST_BITS; quotient >= 0; quotient--) {
+        for (int slot : slots) {
+            int distance = slot - before;
+            before = slot;
+            for (int quotient = distance >>> REMAINDER_BITS; quotient >= 0; quotient--) {
                 accumulated = accumulated << 1 | (quotient > 0 ? 1 : 0);
                 bits++;
                 if (bits == Byte.SIZE) {
@@ -65,7 +65,7 @@ public final class HashFilter {
                     bits = 0;
                 }
             }
-            accumulated = accumulated << REST_BITS | distance & 0xff;
+            accumulated = accumulated << REMAINDER_BITS | distance & 0xff;
             out.u8(accumulated >>> bits & 0xff);
         }
         if (bits > 0) {
@@ -76,15 +76,15 @@ public final class HashFilter {
     /**
      * Reads what {@link #write} has written.
      *
-     * @throws MalformedException when it is something else
+     * @throws MalformedException if the bytes are invalid
      */
     public static HashFilter read(ByteReader in) {
         int size = in.varint(SyncThreshold.HELD_FILTER_ITEMS.intValue());
         // Each member takes nine bits at least.
-        if (size * (REST_BITS + 1L) > (long) in.remaining() * Byte.SIZE) {
+        if (size * (REMAINDER_BITS + 1L) > (long) in.remaining() * Byte.SIZE) {
             throw new MalformedException("a filter of " + size + " hashes in " + in.remaining() + " bytes");
         }
-        int[] places = new int[size];
+        int[] slots = new int[size];
         Bits bits = new Bits(in);
         int before = 0;
         for (int i = 0; i < size; i++) {
@@ -92,14 +92,14 @@ public final class HashFilter {
             while (quotient < size && bits.next(1) == 1) {
                 quotient++;
             }
-            before += (quotient << REST_BITS) + bits.next(REST_BITS);
-            if (before >= size << REST_BITS) {
+            before += (quotient << REMAINDER_BITS) + bits.next(REMAINDER_BITS);
+            if (before >= size << REMAINDER_BITS) {
                 throw new MalformedException("a filter with a place beyond its end");
             }
-            places[i] = before;
+            slots[i] = before;
         }
         bits.expectPadding();
-        return new HashFilter(places);
+        return new HashFilter(slots);
     }
 
     private static final class Bits {
@@ -129,16 +129,16 @@ public final class HashFilter {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof HashFilter that && Arrays.equals(places, that.places);
+        return other instanceof HashFilter that && Arrays.equals(slots, that.slots);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(places);
+        return Arrays.hashCode(slots);
     }
 
     @Override
     public String toString() {
-        return "filter of " + places.length;
+        return "filter of " + slots.length;
     }
 }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Makes items of documents, with hashes that only the two sides of one session share. One thread. */
+/** Hashes documents with a key that only the two peers of one session share. Not thread-safe. */
 public final class ItemHash {
     private static final int KEY_BYTES = 16;
 
@@ -17,23 +17,22 @@ public final class ItemHash {
     private String lastCollection = "";
     private byte[] lastName = new byte[0];
 
-    /** @param dialler the nonce of the side that has dialled, {@code listener} that of the other */
-    public ItemHash(byte[] dialler, byte[] listener) {
+    /** @param dialerNonce the nonce of the peer that dialed */
+    public ItemHash(byte[] dialerNonce, byte[] listenerNonce) {
         MessageDigest sha256 = Sha256.digest();
-        sha256.update(dialler);
-        hash = new SipHash(Arrays.copyOf(sha256.digest(listener), KEY_BYTES));
+        sha256.update(dialerNonce);
+        hash = new SipHash(Arrays.copyOf(sha256.digest(listenerNonce), KEY_BYTES));
     }
 
-    /** The document at the version. */
     public Item item(DocumentKey document, VersionVector vv) {
-        long place = hash(document);
-        input.clear().fixed64(place);
+        long keyHash = hash(document);
+        input.clear().fixed64(keyHash);
         vv.write(input);
         hash.hash(input.toByteArray());
-        return new Item(new Place(vv.maxHlc(), place), hash.first(), hash.second());
+        return new Item(new SortKey(vv.maxHlc(), keyHash), hash.first(), hash.second());
     }
 
-    /** The hash in the document's place. */
+    /** Returns the {@link SortKey#hash} of the document. */
     public long hash(DocumentKey document) {
         if (!document.collection().equals(lastCollection)) {
             lastCollection = document.collection();

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The documents of one side, in order, with sums by which the fingerprint of any range is a subtraction. 32 bytes a document, and half a
+ * One peer's items in sorted order. Prefix sums make the fingerprint of any range a subtraction. Takes 32 bytes for each item, and half a
  * byte for the sums. Immutable.
  */
 public final class ItemSet {
@@ -17,25 +17,25 @@ public final class ItemSet {
 
     private final int size;
     /** The sum of everything before each block. */
-    private final Fingerprint[] before;
+    private final Fingerprint[] prefixSums;
 
     private ItemSet(long[] cells, int size) {
         this.cells = cells;
         this.size = size;
-        this.before = new Fingerprint[size / BLOCK + 1];
+        this.prefixSums = new Fingerprint[size / BLOCK + 1];
         Fingerprint sum = Fingerprint.EMPTY;
         for (int i = 0; i < size; i++) {
             if (i % BLOCK == 0) {
-                before[i / BLOCK] = sum;
+                prefixSums[i / BLOCK] = sum;
             }
             sum = sum.plus(cells[WIDTH * i + 2], cells[WIDTH * i + 3]);
         }
         if (size % BLOCK == 0) {
-            before[size / BLOCK] = sum;
+            prefixSums[size / BLOCK] = sum;
         }
     }
 
-    /** Collects items in any order. To put them into theirs takes a while, and equal sets are told by the sum alone. */
+    /** Collects items in any order. Sorting waits for {@link #build}, because the fingerprint alone shows whether two sets are equal. */
     public static final class Builder {
         private long[] cells = new long[WIDTH * 64];
         private int size;
@@ -46,8 +46,8 @@ public final class ItemSet {
                 cells = Arrays.copyOf(cells, cells.length * 2);
             }
             int at = WIDTH * size++;
-            cells[at] = item.place().time();
-            cells[at + 1] = item.place().hash();
+            cells[at] = item.key().time();
+            cells[at + 1] = item.key().hash();
             cells[at + 2] = item.high();
             cells[at + 3] = item.low();
             sum = sum.plus(item.high(), item.low());
@@ -62,9 +62,9 @@ public final class ItemSet {
             return sum;
         }
 
-        /** The set; the builder must not be used any more. Off the loop. */
+        /** Sorts the items, so it must run off the loop. The builder must not be used afterwards. */
         public ItemSet build() {
-            CellSort.sort(cells, size);
+            sort(cells, size);
             return new ItemSet(cells, size);
         }
     }
@@ -73,12 +73,12 @@ public final class ItemSet {
         return size;
     }
 
-    Place place(int index) {
-        return new Place(cells[WIDTH * index], cells[WIDTH * index + 1]);
+    SortKey key(int index) {
+        return new SortKey(cells[WIDTH * index], cells[WIDTH * index + 1]);
     }
 
     Item item(int index) {
-        return new Item(place(index), cells[WIDTH * index + 2], cells[WIDTH * index + 3]);
+        return new Item(key(index), cells[WIDTH * index + 2], cells[WIDTH * index + 3]);
     }
 
     List<Item> items(int from, int to) {
@@ -89,13 +89,13 @@ public final class ItemSet {
         return items;
     }
 
-    /** The first item at or behind a place; the size when there is none. */
-    int indexOf(Place place) {
+    /** Returns the index of the first item at or after the key, or the size if there is none. */
+    int indexOf(SortKey key) {
         int low = 0;
         int high = size;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(middle, place) < 0) {
+            if (compare(middle, key) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -104,9 +104,9 @@ public final class ItemSet {
         return low;
     }
 
-    private int compare(int index, Place place) {
-        int order = Long.compareUnsigned(cells[WIDTH * index], place.time());
-        return order != 0 ? order : Long.compareUnsigned(cells[WIDTH * index + 1], place.hash());
+    private int compare(int index, SortKey key) {
+        int order = Long.compareUnsigned(cells[WIDTH * index], key.time());
+        return order != 0 ? order : Long.compareUnsigned(cells[WIDTH * index + 1], key.hash());
     }
 
     Fingerprint fingerprint(int from, int to) {
@@ -114,10 +114,55 @@ public final class ItemSet {
     }
 
     private Fingerprint sumBefore(int index) {
-        Fingerprint sum = before[index / BLOCK];
+        Fingerprint sum = prefixSums[index / BLOCK];
         for (int i = index - index % BLOCK; i < index; i++) {
             sum = sum.plus(cells[WIDTH * i + 2], cells[WIDTH * i + 3]);
         }
         return sum;
+    }
+
+    /** Heapsort in place: it needs no object per item, and no input from a remote peer makes it slow. */
+    private static void sort(long[] cells, int size) {
+        for (int root = size / 2 - 1; root >= 0; root--) {
+            siftDown(cells, root, size);
+        }
+        for (int end = size - 1; end > 0; end--) {
+            swap(cells, 0, end);
+            siftDown(cells, 0, end);
+        }
+    }
+
+    private static void siftDown(long[] cells, int start, int size) {
+        int parent = start;
+        while (2 * parent + 1 < size) {
+            int child = 2 * parent + 1;
+            if (child + 1 < size && isLess(cells, child, child + 1)) {
+                child++;
+            }
+            if (!isLess(cells, parent, child)) {
+                return;
+            }
+            swap(cells, parent, child);
+            parent = child;
+        }
+    }
+
+    /** Item hashes break ties between equal keys, so that equal sets have the same order. */
+    private static boolean isLess(long[] cells, int a, int b) {
+        for (int i = 0; i < WIDTH; i++) {
+            int order = Long.compareUnsigned(cells[WIDTH * a + i], cells[WIDTH * b + i]);
+            if (order != 0) {
+                return order < 0;
+            }
+        }
+        return false;
+    }
+
+    private static void swap(long[] cells, int a, int b) {
+        for (int i = 0; i < WIDTH; i++) {
+            long kept = cells[WIDTH * a + i];
+            cells[WIDTH * a + i] = cells[WIDTH * b + i];
+            cells[WIDTH * b + i] = kept;
+        }
     }
 }

@@ -3,22 +3,21 @@ package io.ibid.core.sync.reconcile;
 import java.util.List;
 
 /**
- * What one side says of the documents from where the range before ended (at first {@link Place#START}) up to a place.
+ * One peer's summary of the documents from the end of the previous range, or from {@link SortKey#START}.
  *
- * @param end behind the last document of the range
+ * @param end exclusive
  */
-public record Range(Place end, Summary summary) {
+public record Range(SortKey end, Summary summary) {
 
-    /** Three ways to speak of a range. */
     public sealed interface Summary {}
 
-    /** It is settled. */
+    /** The range needs no further messages. */
     public record Settled() implements Summary {}
 
-    /** The sender's documents there come to this. */
+    /** The fingerprint of the peer's documents in the range. */
     public record Sum(Fingerprint fingerprint) implements Summary {}
 
-    /** The sender's documents there are these, in order. */
+    /** The peer's documents in the range, in order. */
     public record Listing(List<Item> items) implements Summary {
         public Listing {
             items = List.copyOf(items);

@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of ranges. A place is written as the distance of its time to the last one in the message and as many bytes of its hash as are
- * not zero: the ends of ranges are chosen so that this is one or two. Stateless.
+ * Encodes ranges. A sort key is written as the difference from the previous time in the message, and its hash without trailing zero bytes.
+ * Range ends are chosen so that one or two bytes of the hash remain. Stateless.
  */
 public final class RangeCodec {
     private static final int SETTLED = 0;
     private static final int SUM = 1;
     private static final int LISTING = 2;
-    /** End, number, time, hash and item. */
+    /** The time, the length of the hash, and the two halves of the item. */
     private static final int ITEM_BYTES_MIN = 18;
 
     private RangeCodec() {}
@@ -23,7 +23,7 @@ public final class RangeCodec {
         out.varint(ranges.size());
         long time = 0;
         for (Range range : ranges) {
-            time = place(out, range.end(), time);
+            time = writeKey(out, range.end(), time);
             switch (range.summary()) {
                 case Range.Settled settled -> out.u8(SETTLED);
                 case Range.Sum(Fingerprint sum) ->
@@ -31,7 +31,7 @@ public final class RangeCodec {
                 case Range.Listing(List<Item> items) -> {
                     out.u8(LISTING).varint(items.size());
                     for (Item item : items) {
-                        time = place(out, item.place(), time);
+                        time = writeKey(out, item.key(), time);
                         out.fixed64(item.high()).fixed64(item.low());
                     }
                 }
@@ -39,31 +39,32 @@ public final class RangeCodec {
         }
     }
 
-    private static long place(ByteWriter out, Place place, long time) {
-        int zeros = place.hash() == 0 ? Long.BYTES : Long.numberOfTrailingZeros(place.hash()) / Byte.SIZE;
+    private static long writeKey(ByteWriter out, SortKey key, long time) {
+        int zeros = key.hash() == 0 ? Long.BYTES : Long.numberOfTrailingZeros(key.hash()) / Byte.SIZE;
         int bytes = Long.BYTES - zeros;
-        out.zigzag(place.time() - time).u8(bytes);
+        out.zigzag(key.time() - time).u8(bytes);
         for (int i = 0; i < bytes; i++) {
-            out.u8((int) (place.hash() >>> Long.SIZE - Byte.SIZE * (i + 1)) & 0xff);
+            out.u8((int) (key.hash() >>> Long.SIZE - Byte.SIZE * (i + 1)) & 0xff);
         }
-        return place.time();
+        return key.time();
     }
 
     /**
      * Reads what {@link #write} has written.
      *
-     * @param max how many ranges and items there may be
-     * @throws MalformedException when it is something else, or more
+     * @param max the most ranges and items to accept
+     * @throws MalformedException if the bytes are invalid or hold more
      */
     public static List<Range> read(ByteReader in, int max) {
         int left = max;
         int size = in.count(3);
         left -= size;
-        long[] time = new long[1];
+        long time = 0;
         List<Range> ranges = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             require(left >= 0);
-            Place end = place(in, time);
+            SortKey end = readKey(in, time);
+            time = end.time();
             int kind = in.u8();
             switch (kind) {
                 case SETTLED -> ranges.add(new Range(end, Range.SETTLED));
@@ -75,7 +76,9 @@ public final class RangeCodec {
                     require(left >= 0);
                     List<Item> items = new ArrayList<>(count);
                     for (int n = 0; n < count; n++) {
-                        items.add(new Item(place(in, time), in.fixed64(), in.fixed64()));
+                        SortKey key = readKey(in, time);
+                        time = key.time();
+                        items.add(new Item(key, in.fixed64(), in.fixed64()));
                     }
                     ranges.add(new Range(end, new Range.Listing(items)));
                 }
@@ -91,8 +94,8 @@ public final class RangeCodec {
         }
     }
 
-    private static Place place(ByteReader in, long[] time) {
-        time[0] += in.zigzag();
+    private static SortKey readKey(ByteReader in, long previousTime) {
+        long time = previousTime + in.zigzag();
         int bytes = in.u8();
         if (bytes > Long.BYTES) {
             throw new MalformedException("a hash of " + bytes + " bytes");
@@ -101,6 +104,6 @@ public final class RangeCodec {
         for (int i = 0; i < bytes; i++) {
             hash |= (long) in.u8() << Long.SIZE - Byte.SIZE * (i + 1);
         }
-        return new Place(time[0], hash);
+        return new SortKey(time, hash);
     }
 }

@@ -10,13 +10,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One side of a reconciliation. The two sides answer each other's ranges until the receiver has nothing left to ask; then it knows which
- * of the supplier's documents it lacks, or has at another version. One use; one thread.
+ * One peer's side of a reconciliation. The peers answer each other's ranges until all are settled. The receiver then knows which of the
+ * sender's documents it lacks or has in another version. Used once, by one thread at a time.
  */
 public final class Reconciliation {
-    /** Ranges of the first message. */
+    /** The number of ranges in the first message. */
     private static final int FIRST_RANGES = 32;
-    /** Parts that a range is split into. */
+    /** The number of parts that a range is split into. */
     private static final int BRANCHES = 8;
     /** A side that has fewer documents than this in a range lists them. */
     private static final int LEAF = 8;
@@ -26,18 +26,18 @@ public final class Reconciliation {
     private final SortedSet<Long> wanted = new TreeSet<>();
     private final SortedSet<Long> surplus = new TreeSet<>();
 
-    /** @param isReceiver whether this side is the one that wants to know */
+    /** @param isReceiver whether this is the side that collects the differences */
     public Reconciliation(ItemSet own, boolean isReceiver) {
         this.own = own;
         this.isReceiver = isReceiver;
     }
 
-    /** Receiver: the place hashes of the supplier's documents that are not here, or at another version. */
+    /** At the receiver: the key hashes of the sender's documents that are missing here or have another version. */
     public SortedSet<Long> wanted() {
         return Collections.unmodifiableSortedSet(wanted);
     }
 
-    /** Receiver: the place hashes of the documents here that the supplier lacks, or has at another version. */
+    /** At the receiver: the key hashes of the documents that the sender lacks or has in another version. */
     public SortedSet<Long> surplus() {
         return Collections.unmodifiableSortedSet(surplus);
     }
@@ -45,18 +45,18 @@ public final class Reconciliation {
     /** The first message, once it is known that the whole sets differ. */
     public List<Range> open() {
         Answer answer = new Answer();
-        split(answer, 0, own.size(), Place.END, FIRST_RANGES);
+        split(answer, 0, own.size(), SortKey.END, FIRST_RANGES);
         return answer.ranges;
     }
 
     /**
-     * The answer to a message; empty when everything is settled.
+     * Returns the answer to a message; empty if all ranges are settled.
      *
-     * @throws IllegalArgumentException when the ranges cannot be of a partner that follows the rules
+     * @throws IllegalArgumentException if the ranges break the protocol
      */
     public List<Range> answer(List<Range> ranges) {
         Answer answer = new Answer();
-        Place start = Place.START;
+        SortKey start = SortKey.START;
         int from = 0;
         for (Range range : ranges) {
             if (range.end().compareTo(start) < 0) {
@@ -65,7 +65,7 @@ public final class Reconciliation {
             int to = own.indexOf(range.end());
             if (SyncThreshold.RECONCILIATION_MESSAGE_ITEMS.isExceededBy(answer.size)
                     && !(range.summary() instanceof Range.Settled)) {
-                answer.add(Place.END, new Range.Sum(own.fingerprint(from, own.size())));
+                answer.add(SortKey.END, new Range.Sum(own.fingerprint(from, own.size())));
                 break;
             }
             answer(answer, range, start, from, to);
@@ -75,27 +75,27 @@ public final class Reconciliation {
         return answer.isSettled() ? List.of() : answer.ranges;
     }
 
-    private void answer(Answer answer, Range range, Place start, int from, int to) {
-        Place end = range.end();
+    private void answer(Answer answer, Range range, SortKey start, int from, int to) {
+        SortKey end = range.end();
         switch (range.summary()) {
             case Range.Settled settled -> answer.add(end, Range.SETTLED);
             case Range.Sum(Fingerprint theirs) -> {
                 if (theirs.equals(own.fingerprint(from, to))) {
                     answer.add(end, Range.SETTLED);
                 } else if (theirs.count() == 0) {
-                    meet(answer, List.of(), start, end, from, to);
+                    answerListing(answer, List.of(), start, end, from, to);
                 } else if (to - from < LEAF) {
                     answer.add(end, new Range.Listing(own.items(from, to)));
                 } else {
                     split(answer, from, to, end, BRANCHES);
                 }
             }
-            case Range.Listing(List<Item> theirs) -> meet(answer, theirs, start, end, from, to);
+            case Range.Listing(List<Item> theirs) -> answerListing(answer, theirs, start, end, from, to);
         }
     }
 
-    /** All that the partner has in a range is known: the receiver notes the differences, the supplier tells what it has itself. */
-    private void meet(Answer answer, List<Item> theirs, Place start, Place end, int from, int to) {
+    /** The remote peer's items in the range are known. The receiver records the differences, and the sender lists its own items. */
+    private void answerListing(Answer answer, List<Item> theirs, SortKey start, SortKey end, int from, int to) {
         if (isReceiver) {
             compare(theirs, start, end, from, to);
             answer.add(end, Range.SETTLED);
@@ -107,21 +107,21 @@ public final class Reconciliation {
         }
     }
 
-    private void compare(List<Item> theirs, Place start, Place end, int from, int to) {
+    private void compare(List<Item> theirs, SortKey start, SortKey end, int from, int to) {
         Set<Item> mine = new LinkedHashSet<>(own.items(from, to));
         for (Item item : theirs) {
-            if (item.place().compareTo(start) < 0 || item.place().compareTo(end) >= 0) {
+            if (item.key().compareTo(start) < 0 || item.key().compareTo(end) >= 0) {
                 throw new IllegalArgumentException("an item outside its range");
             }
             if (!mine.remove(item)) {
-                wanted.add(item.place().hash());
+                wanted.add(item.key().hash());
             }
         }
-        mine.forEach(item -> surplus.add(item.place().hash()));
+        mine.forEach(item -> surplus.add(item.key().hash()));
     }
 
-    /** Sums of about equal parts; what is small, and what cannot be parted, is listed at once. */
-    private void split(Answer answer, int from, int to, Place end, int parts) {
+    /** Adds the fingerprints of about equal parts. A part that is small or cannot be split is listed instead. */
+    private void split(Answer answer, int from, int to, SortKey end, int parts) {
         if (boundary(from + Math.max(1, (to - from) / parts), to) >= to) {
             answer.add(end, new Range.Listing(own.items(from, to)));
             return;
@@ -132,7 +132,7 @@ public final class Reconciliation {
                     ? to
                     : Math.max(boundary(from + (int) ((long) (to - from) * part / parts), to), begin);
             if (next > begin) {
-                Place partEnd = next == to ? end : Place.between(own.place(next - 1), own.place(next));
+                SortKey partEnd = next == to ? end : SortKey.between(own.key(next - 1), own.key(next));
                 answer.add(
                         partEnd,
                         next - begin < LEAF / 2
@@ -143,21 +143,21 @@ public final class Reconciliation {
         }
     }
 
-    /** The next index, or the end, where a new place begins: equal places cannot be told apart by a boundary. */
+    /** Returns the next index at which the key changes, or the end, because a range cannot separate equal keys. */
     private int boundary(int index, int to) {
         int at = index;
-        while (at > 0 && at < to && own.place(at - 1).equals(own.place(at))) {
+        while (at > 0 && at < to && own.key(at - 1).equals(own.key(at))) {
             at++;
         }
         return at;
     }
 
-    /** A message in the making. */
+    /** The message under construction. */
     private static final class Answer {
         final List<Range> ranges = new ArrayList<>();
         int size;
 
-        void add(Place end, Range.Summary summary) {
+        void add(SortKey end, Range.Summary summary) {
             if (summary instanceof Range.Settled
                     && !ranges.isEmpty()
                     && ranges.getLast().summary() instanceof Range.Settled) {

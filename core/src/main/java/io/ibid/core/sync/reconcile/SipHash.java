@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * SipHash-2-4 with a result of 128 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Who does not know the key cannot
- * find inputs whose results collide, and short names take a tenth of what a cryptographic digest does. One thread.
+ * SipHash-2-4 with a result of 128 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Collisions cannot be found without
+ * the key, and short inputs take a tenth of the time of a cryptographic digest. Not thread-safe.
  */
 final class SipHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -43,13 +43,13 @@ final class SipHash {
         v3 = k1 ^ 0x7465646279746573L;
         int at = 0;
         for (; at + Long.BYTES <= input.length; at += Long.BYTES) {
-            take((long) LONG.get(input, at));
+            compress((long) LONG.get(input, at));
         }
         long last = (long) input.length << 56;
         for (int i = input.length - 1; i >= at; i--) {
             last |= (input[i] & 0xffL) << Byte.SIZE * (i - at);
         }
-        take(last);
+        compress(last);
         v2 ^= 0xee;
         first = finish();
         v1 ^= 0xdd;
@@ -57,7 +57,7 @@ final class SipHash {
         return this;
     }
 
-    private void take(long word) {
+    private void compress(long word) {
         v3 ^= word;
         round();
         round();

@@ -1,10 +1,10 @@
 /**
- * Finds out what two sets of documents differ in, with bytes in proportion to the differences. Two peers that have no resume token
- * for a query begin with it (docs/wire.md).
+ * Set reconciliation: finds the difference between two peers' documents, with traffic in proportion to that difference. Peers use it for a
+ * query without a valid resume token, and for anti-entropy.
  *
- * <p>Both sides sort what they have by {@link io.ibid.core.sync.reconcile.Place} and compare fingerprints of ranges; where these differ they
- * split the range, until it is small enough to list. After A. Meyer, "Range-Based Set Reconciliation", SRDS 2023. Pure: knows no session and
- * no store. For {@code sync} alone.
+ * <p>Both peers sort their documents by {@link io.ibid.core.sync.reconcile.SortKey} and compare fingerprints of ranges. They split each
+ * range that differs until it is small enough to list. After A. Meyer, "Range-Based Set Reconciliation", SRDS 2023. The package knows
+ * nothing of sessions or stores.
  */
 @NullMarked
 package io.ibid.core.sync.reconcile;

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A session keeps its queries in a list, in the order of their numbers: most have one or two, for which a map takes six times the room. */
+/** Looks up queries in a list that is sorted by id. Most sessions have one or two queries, for which a map takes six times the memory. */
 public final class QueryTable {
     private QueryTable() {}
 
-    /** Null when no query has this number. */
+    /** Returns null if no query has the id. */
     public static <T> @Nullable T find(List<T> queries, ToLongFunction<T> idOf, long id) {
         int low = 0;
         int high = queries.size();

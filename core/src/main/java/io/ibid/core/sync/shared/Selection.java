@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a query selects in one store, by walks over whole collections that must not run on the loop. Immutable.
+ * The documents that a query selects in one store. Its scans read whole collections, so they must run off the loop. Immutable.
  *
- * @param query null: everything
+ * @param query null for all documents of the collections
  */
 public record Selection(List<String> collections, @Nullable SubscriptionQuery query) {
     public static Selection of(@Nullable SubscriptionQuery query, Published published) {
@@ -33,24 +33,24 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
                 null);
     }
 
-    /** The same in those of the collections that pass. */
+    /** Keeps only the collections that pass. */
     public Selection within(Predicate<String> passes) {
         return new Selection(collections.stream().filter(passes).toList(), query);
     }
 
-    /** Whether documents can come into it and leave it again. */
+    /** Whether documents can enter and leave the selection. */
     public boolean isFiltered() {
         return query != null && !query.isUnfiltered();
     }
 
-    /** How many documents there are to choose from, roughly. */
+    /** Estimates the number of documents in the collections, selected or not. */
     public long documents(Published published) {
         return collections.stream()
                 .mapToLong(name -> published.source(ReadSettings.SHOWN).count(name))
                 .sum();
     }
 
-    /** What is selected, or null when it is too much. Off the loop. */
+    /** Scans for the items of a reconciliation. Returns null if there are too many. */
     public ItemSet.@Nullable Builder items(Published published, ItemHash hash, Predicate<DocumentKey> passes) {
         ItemSet.Builder items = new ItemSet.Builder();
         for (String collection : collections) {
@@ -68,12 +68,12 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return items;
     }
 
-    /** Whether the query selects this document of one of the collections. */
+    /** The document must be in one of the collections. */
     public boolean selects(Record record) {
         return query == null || selects(query, record);
     }
 
-    /** Whether the query selects the document as it is; a deleted one, as far as its tombstone still tells. */
+    /** Whether the query selects this version. A tombstone is judged by its id and its hint. */
     public static boolean selects(SubscriptionQuery query, Record record) {
         if (query.isUnfiltered()) {
             return true;
@@ -85,7 +85,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return query.matchesDeleted(record.id(), hint == null ? Value.Struct.EMPTY : hint.fields());
     }
 
-    /** All documents of these collections, selected or not, with the hash of their name. Off the loop. */
+    /** Scans all documents of the collections, selected or not, and passes each with the hash of its key. */
     public void forEach(Published published, ItemHash hash, BiConsumer<Record, Long> action) {
         for (String collection : collections) {
             try (RecordScan scan = published.records(collection)) {

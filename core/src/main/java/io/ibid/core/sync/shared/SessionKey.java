@@ -7,56 +7,61 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What both sides of a session hash documents with when they compare: made of both nonces, so nobody can prepare for it. And what the
- * documents came to that this side has walked over last, since its two directions mostly compare the same. Loop only, but for {@link #hash}.
+ * The key with which both peers of a session hash documents for reconciliation. It is derived from both nonces, so collisions cannot be
+ * prepared. Also caches the fingerprint of the receiver's last scan, because the sender usually needs the same one. Loop only, except {@link
+ * #hash}.
  */
 public final class SessionKey {
-    private final byte[] dialler;
-    private final byte[] listener;
-    private @Nullable Selection selection;
-    private long commit;
-    private @Nullable Fingerprint sum;
-    private List<Runnable> waiting = List.of();
+    /** @param fingerprint null while the scan runs */
+    private record Scan(Selection selection, long commit, @Nullable Fingerprint fingerprint) {}
 
-    public SessionKey(byte[] dialler, byte[] listener) {
-        this.dialler = dialler;
-        this.listener = listener;
+    private final byte[] dialerNonce;
+    private final byte[] listenerNonce;
+    private @Nullable Scan lastScan;
+    private List<Runnable> waiters = List.of();
+
+    public SessionKey(byte[] dialerNonce, byte[] listenerNonce) {
+        this.dialerNonce = dialerNonce;
+        this.listenerNonce = listenerNonce;
     }
 
-    /** For the use of one thread. */
+    /** Returns a new hasher, for use by one thread. */
     public ItemHash hash() {
-        return new ItemHash(dialler, listener);
+        return new ItemHash(dialerNonce, listenerNonce);
     }
 
-    /** A walk over all of a selection begins; {@link #walked} follows in any case. */
-    public void walks(Selection selects, long atCommit) {
-        selection = selects;
-        commit = atCommit;
-        sum = null;
+    /** A scan of the whole selection starts. The caller must report its end, even after a failure. */
+    public void walks(Selection selection, long commit) {
+        lastScan = new Scan(selection, commit, null);
     }
 
-    /** The walk has ended; null when it came to nothing. */
-    public void walked(Selection selects, long atCommit, @Nullable Fingerprint found) {
-        if (selects.equals(selection) && atCommit == commit) {
-            sum = found;
-            selection = found == null ? null : selection;
+    /** @param fingerprint null if the scan failed or found too many documents */
+    public void walked(Selection selection, long commit, @Nullable Fingerprint fingerprint) {
+        if (scanOf(selection, commit) != null) {
+            lastScan = fingerprint == null ? null : new Scan(selection, commit, fingerprint);
         }
-        List<Runnable> ready = waiting;
-        waiting = List.of();
+        List<Runnable> ready = waiters;
+        waiters = List.of();
         ready.forEach(Runnable::run);
     }
 
-    /** What the selection came to at the commit, when that was walked over last. */
-    public @Nullable Fingerprint sum(Selection of, long atCommit) {
-        return of.equals(selection) && atCommit == commit ? sum : null;
+    /** Returns the fingerprint of the selection at the commit, if the last scan has computed it. */
+    public @Nullable Fingerprint sum(Selection selection, long commit) {
+        Scan scan = scanOf(selection, commit);
+        return scan == null ? null : scan.fingerprint();
     }
 
-    /** Calls back when it is known, if somebody is just walking over it; else false. */
-    public boolean await(Selection of, long atCommit, Runnable then) {
-        boolean isUnderWay = of.equals(selection) && atCommit == commit && sum == null;
-        if (isUnderWay) {
-            waiting = Stream.concat(waiting.stream(), Stream.of(then)).toList();
+    /** If a scan of the selection at the commit is running, calls back when a scan ends and returns true. */
+    public boolean await(Selection selection, long commit, Runnable onEnded) {
+        Scan scan = scanOf(selection, commit);
+        boolean isRunning = scan != null && scan.fingerprint() == null;
+        if (isRunning) {
+            waiters = Stream.concat(waiters.stream(), Stream.of(onEnded)).toList();
         }
-        return isUnderWay;
+        return isRunning;
+    }
+
+    private @Nullable Scan scanOf(Selection selection, long commit) {
+        return lastScan != null && lastScan.commit() == commit && lastScan.selection().equals(selection) ? lastScan : null;
     }
 }

@@ -3,19 +3,19 @@ package io.ibid.core.sync.shared;
 import io.ibid.core.env.PeerKey;
 
 /**
- * The settings of one database's sync. Times in milliseconds.
+ * The settings of one database's sync.
  *
- * @param databaseId only peers of the same database talk
- * @param peerKey this device
- * @param isServer whether it takes all user collections from everybody
- * @param compresses whether frames may be LZ4-compressed
- * @param batchWindowMs how long a change waits at most to be staged while the partner has not answered the unit before
- * @param chunkBytes in how large pieces changes are sent
- * @param creditBytes how far a supplier may be ahead of what its receiver has put away
- * @param stagedBytesInMemoryMax what one session stages in memory; the rest goes to scratch
- * @param stagingBytesMax what all sessions together stage at all, see {@link StagingQuota}
+ * @param databaseId only peers with the same id sync
+ * @param peerKey this device's key
+ * @param isServer whether this peer subscribes to all user collections
+ * @param compresses whether frames may be compressed with LZ4
+ * @param batchWindowMs the longest that a change waits to be sent while the previous unit is unanswered
+ * @param chunkBytes the most bytes of a lane's stream in one CHUNK
+ * @param creditBytes how far a sender may be ahead of what its receiver has staged
+ * @param stagedBytesInMemoryMax what one session stages in memory; the rest spills to scratch storage
+ * @param stagingBytesMax what all sessions together may stage
  * @param unitBytesMax the largest change that is written as one batch; a larger one is written in parts
- * @param tombstoneTtlHours told to partners; 0 is for ever
+ * @param tombstoneTtlHours announced in HELLO; 0 means for ever
  */
 public record SyncConfig(
         String databaseId,
@@ -30,7 +30,7 @@ public record SyncConfig(
         long unitBytesMax,
         long tombstoneTtlHours) {
 
-    /** The settings that a peer has unless told otherwise. */
+    /** The default settings. */
     public static SyncConfig of(String databaseId, PeerKey peerKey, boolean isServer) {
         return new SyncConfig(
                 databaseId,

@@ -6,42 +6,42 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What there is one of for each lane that was used, with room for no others: most sessions use one or two. Loop only. */
+/** A map from lane number to value. It grows only to the highest lane in use, since most sessions use one or two. Loop only. */
 public final class ByLane<T> {
     private static final Object[] NONE = new Object[0];
 
-    private @Nullable Object[] things = NONE;
+    private @Nullable Object[] values = NONE;
 
-    /** Null when the lane has none. */
+    /** Returns null if the lane has no value. */
     @SuppressWarnings("unchecked")
     public @Nullable T find(int lane) {
-        return lane < things.length ? (T) things[lane] : null;
+        return lane < values.length ? (T) values[lane] : null;
     }
 
-    /** Made when the lane has none. */
-    public T get(int lane, IntFunction<T> make) {
-        T thing = find(lane);
-        if (thing == null) {
-            thing = make.apply(lane);
-            things = Arrays.copyOf(things, Math.max(things.length, lane + 1));
-            things[lane] = thing;
+    /** Creates the value if the lane has none. */
+    public T get(int lane, IntFunction<T> create) {
+        T value = find(lane);
+        if (value == null) {
+            value = create.apply(lane);
+            values = Arrays.copyOf(values, Math.max(values.length, lane + 1));
+            values[lane] = value;
         }
-        return thing;
+        return value;
     }
 
     public void remove(int lane) {
-        if (lane < things.length) {
-            things[lane] = null;
+        if (lane < values.length) {
+            values[lane] = null;
         }
     }
 
-    /** Those of this lane and all later ones, in their order. */
+    /** Returns the values of this lane and all higher ones, in order. */
     public List<T> from(int first) {
-        List<T> found = new ArrayList<>(things.length);
-        for (int lane = first; lane < things.length; lane++) {
-            T thing = find(lane);
-            if (thing != null) {
-                found.add(thing);
+        List<T> found = new ArrayList<>(values.length);
+        for (int lane = first; lane < values.length; lane++) {
+            T value = find(lane);
+            if (value != null) {
+                found.add(value);
             }
         }
         return found;
@@ -49,6 +49,6 @@ public final class ByLane<T> {
 
     /** Whether no lane was ever used. */
     boolean isEmpty() {
-        return things.length == 0;
+        return values.length == 0;
     }
 }

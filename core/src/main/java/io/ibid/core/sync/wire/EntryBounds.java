@@ -60,7 +60,7 @@ public final class EntryBounds {
             return true;
         }
         ByteWriter alone = new ByteWriter();
-        new EntryWriter(new VocabularyWriter(0)).write(alone, key, delta);
+        new EntryWriter(new DictionaryWriter(0)).write(alone, key, delta);
         // In a lane's fuller dictionaries each number may take one more byte.
         return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items);
     }

@@ -21,16 +21,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link EntryWriter} wrote. What it returns is a valid delta, so that merging it cannot fail. */
+/** Decodes what {@link EntryWriter} writes. It returns only valid deltas, so that merging them cannot fail. */
 final class EntryReader {
-    private final VocabularyReader words;
-    private final boolean takesAnything;
+    private final DictionaryReader dictionaries;
+    private final Ablation ablation;
     private Dot previousDot = Dot.ZERO;
 
-    /** @param ablation rules to leave out */
-    EntryReader(VocabularyReader words, Ablation ablation) {
-        this.words = words;
-        this.takesAnything = ablation.has(Ablation.Switch.BADDOT);
+    EntryReader(DictionaryReader dictionaries, Ablation ablation) {
+        this.dictionaries = dictionaries;
+        this.ablation = ablation;
     }
 
     Message.Entry read(ByteReader in) {
@@ -40,11 +39,11 @@ final class EntryReader {
             throw new ProtocolException("CHUNK with an entry of the unknown kind " + head);
         }
         boolean isComplete = kind == EntryWriter.KIND_COMPLETE;
-        Named document = words.document(in);
+        Dictionary.Document document = dictionaries.document(in);
         boolean isFresh = (head & EntryWriter.IS_FRESH) != 0;
-        VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv;
-        VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap;
-        VersionVector changed = words.vector(in);
+        VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv();
+        VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap();
+        VersionVector changed = dictionaries.vector(in);
         VersionVector vv = knownVv.join(changed);
         previousDot = EntryWriter.greatest(changed);
         if (kind == EntryWriter.KIND_DIGEST) {
@@ -53,9 +52,9 @@ final class EntryReader {
             }
             in.expectEnd();
             document.remember(vv, knownReap);
-            return new Message.Entry(document.key, Delta.digest(vv).requireValid());
+            return new Message.Entry(document.key(), Delta.digest(vv).requireValid());
         }
-        VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? knownReap : knownReap.join(words.vector(in));
+        VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? knownReap : knownReap.join(dictionaries.vector(in));
         SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
         Slots slots = slots(in);
         VersionVector floor = isComplete ? VersionVector.EMPTY : reap;
@@ -65,19 +64,19 @@ final class EntryReader {
         Hint hint = (head & EntryWriter.HAS_HINT) == 0 ? null : hint(in);
         in.expectEnd();
         Delta delta = new Delta(vv, reap, epochs, slots, isComplete, floor, hint);
-        if (!takesAnything) {
+        if (!ablation.has(Ablation.Switch.BADDOT)) {
             delta.requireValid();
         }
         document.remember(vv, reap);
-        return new Message.Entry(document.key, delta);
+        return new Message.Entry(document.key(), delta);
     }
 
     private SortedMap<Path, Dot> epochs(ByteReader in) {
         int size = in.count(3);
         SortedMap<Path, Dot> epochs = new TreeMap<>();
         for (int i = 0; i < size; i++) {
-            Path path = words.path(in);
-            epochs.put(path, words.dot(in));
+            Path path = dictionaries.path(in);
+            epochs.put(path, dictionaries.dot(in));
         }
         return epochs;
     }
@@ -88,14 +87,14 @@ final class EntryReader {
         for (int i = 0; i < size; i++) {
             int tag = in.u8();
             int rank = tag & EntryWriter.RANK_MASK;
-            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(words.path(in), rank);
+            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(dictionaries.path(in), rank);
             slots.append(key, (tag & EntryWriter.ONE_CELL) != 0 ? one(in, key.type(), tag) : several(in, key.type()));
         }
         return slots;
     }
 
     private Slot one(ByteReader in, @Nullable FieldType type, int tag) {
-        Dot dot = (tag & EntryWriter.SAME_DOT) != 0 ? previousDot : words.dot(in);
+        Dot dot = (tag & EntryWriter.SAME_DOT) != 0 ? previousDot : dictionaries.dot(in);
         previousDot = dot;
         return Slot.of(dot, (tag & EntryWriter.ONE_TOMB) != 0 ? Cell.TOMB : content(in, type, dot));
     }
@@ -105,7 +104,7 @@ final class EntryReader {
         Dot[] dots = new Dot[size];
         Cell[] cells = new Cell[size];
         for (int i = 0; i < size; i++) {
-            dots[i] = words.dot(in);
+            dots[i] = dictionaries.dot(in);
             int kind = in.u8();
             if (kind != EntryWriter.CELL_TOMB && kind != (type == null ? 0 : type.rank())) {
                 throw new ProtocolException("CHUNK with a cell of kind " + kind + " in a slot of " + type);
@@ -133,7 +132,7 @@ final class EntryReader {
                 Dot epoch = switch (in.u8()) {
                     case EntryWriter.EPOCH_ZERO -> Dot.ZERO;
                     case EntryWriter.EPOCH_OWN -> own;
-                    case EntryWriter.EPOCH_OTHER -> words.dot(in);
+                    case EntryWriter.EPOCH_OTHER -> dictionaries.dot(in);
                     default -> throw new ProtocolException("CHUNK with a counter of an unknown epoch");
                 };
                 yield new Cell.Counter(epoch, in.zigzag(), in.zigzag());
@@ -148,8 +147,8 @@ final class EntryReader {
         long[] hlcs = new long[size];
         for (int i = 0; i < size; i++) {
             long code = in.varint();
-            actors[i] = words.actor(in, code >>> 1);
-            hlcs[i] = (code & 1) == 0 ? words.floor(in) : knownVv.get(actors[i]);
+            actors[i] = dictionaries.actor(in, code >>> 1);
+            hlcs[i] = (code & 1) == 0 ? dictionaries.floor(in) : knownVv.get(actors[i]);
         }
         return VersionVector.ofSorted(actors, hlcs);
     }

@@ -12,8 +12,8 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 
 /**
- * Writes one document's delta into the stream of a lane. Short where changes usually are alike: vectors say only what is new since
- * the document was last named, and a cell with the dot of the cell before it does not repeat it.
+ * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was last sent, and a cell
+ * omits its dot if the previous cell has the same.
  */
 final class EntryWriter {
     static final int KIND_DELTA = 0;
@@ -36,19 +36,19 @@ final class EntryWriter {
     static final int EPOCH_OWN = 1;
     static final int EPOCH_OTHER = 2;
 
-    private final VocabularyWriter words;
+    private final DictionaryWriter dictionaries;
     private Dot previousDot = Dot.ZERO;
 
-    EntryWriter(VocabularyWriter words) {
-        this.words = words;
+    EntryWriter(DictionaryWriter dictionaries) {
+        this.dictionaries = dictionaries;
     }
 
     void write(ByteWriter out, DocumentKey key, Delta delta) {
         ByteWriter name = new ByteWriter(32);
-        Named document = words.document(name, key);
-        boolean isFresh = !document.vv.isAtMost(delta.vv()) || !document.reap.isAtMost(delta.reap());
-        VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv;
-        VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap;
+        Dictionary.Document document = dictionaries.document(name, key);
+        boolean isFresh = !document.vv().isAtMost(delta.vv()) || !document.reap().isAtMost(delta.reap());
+        VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv();
+        VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap();
         VersionVector floor = beyond(delta.floor(), delta.reap());
         int head = delta.complete() ? KIND_COMPLETE : KIND_DELTA;
         head |= isFresh ? IS_FRESH : 0;
@@ -58,16 +58,16 @@ final class EntryWriter {
         head |= delta.hint() == null ? 0 : HAS_HINT;
         out.u8(head).bytes(name.toByteArray());
         VersionVector changed = beyond(delta.vv(), knownVv);
-        words.vector(out, changed);
+        dictionaries.vector(out, changed);
         previousDot = greatest(changed);
         if ((head & HAS_REAP) != 0) {
-            words.vector(out, beyond(delta.reap(), knownReap));
+            dictionaries.vector(out, beyond(delta.reap(), knownReap));
         }
         if ((head & HAS_EPOCHS) != 0) {
             out.varint(delta.epochs().size());
             delta.epochs().forEach((path, epoch) -> {
-                words.path(out, path);
-                words.dot(out, epoch);
+                dictionaries.path(out, path);
+                dictionaries.dot(out, epoch);
             });
         }
         slots(out, delta.slots());
@@ -83,16 +83,16 @@ final class EntryWriter {
     /** Writes only which events the document has, see {@link Delta#digest}. */
     void writeDigest(ByteWriter out, DocumentKey key, VersionVector vv) {
         ByteWriter name = new ByteWriter(32);
-        Named document = words.document(name, key);
-        boolean isFresh = !document.vv.isAtMost(vv);
+        Dictionary.Document document = dictionaries.document(name, key);
+        boolean isFresh = !document.vv().isAtMost(vv);
         out.u8(KIND_DIGEST | (isFresh ? IS_FRESH : 0)).bytes(name.toByteArray());
-        VersionVector changed = beyond(vv, isFresh ? VersionVector.EMPTY : document.vv);
-        words.vector(out, changed);
+        VersionVector changed = beyond(vv, isFresh ? VersionVector.EMPTY : document.vv());
+        dictionaries.vector(out, changed);
         previousDot = greatest(changed);
-        document.remember(vv, isFresh ? VersionVector.EMPTY : document.reap);
+        document.remember(vv, isFresh ? VersionVector.EMPTY : document.reap());
     }
 
-    /** The entries of a vector that say more than the other does. */
+    /** Returns the entries of the vector that differ from the known ones. */
     static VersionVector beyond(VersionVector vector, VersionVector known) {
         if (known.isEmpty() || vector.isEmpty()) {
             return vector;
@@ -132,7 +132,7 @@ final class EntryWriter {
             tag |= isOne && slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
             out.u8(tag);
             if (slots.key(i).rank() != 0) {
-                words.path(out, slots.key(i).path());
+                dictionaries.path(out, slots.key(i).path());
             }
             if (!isOne) {
                 out.varint(slot.size());
@@ -140,7 +140,7 @@ final class EntryWriter {
             for (int j = 0; j < slot.size(); j++) {
                 Cell cell = slot.cell(j);
                 if (!isSameDot) {
-                    words.dot(out, slot.dot(j));
+                    dictionaries.dot(out, slot.dot(j));
                 }
                 if (!isOne) {
                     out.u8(cell instanceof Cell.Tomb ? CELL_TOMB : cell.rank());
@@ -163,7 +163,7 @@ final class EntryWriter {
                     out.u8(EPOCH_OWN);
                 } else {
                     out.u8(EPOCH_OTHER);
-                    words.dot(out, counter.epoch());
+                    dictionaries.dot(out, counter.epoch());
                 }
                 out.zigzag(counter.base()).zigzag(counter.increment());
             }
@@ -173,16 +173,16 @@ final class EntryWriter {
         }
     }
 
-    /** An entry that equals what the document was last sent with is a number alone. */
+    /** A floor entry that equals the vector last sent with the document takes only its actor number. */
     private void floor(ByteWriter out, VersionVector floor, VersionVector knownVv) {
         out.varint(floor.size());
         for (int i = 0; i < floor.size(); i++) {
             Actor actor = floor.actor(i);
             boolean isKnown = floor.hlc(i) == knownVv.get(actor);
-            out.varint(words.actorNumber(actor) * 2L + (isKnown ? 1 : 0));
-            words.newActor(out, actor);
+            out.varint(dictionaries.actorNumber(actor) * 2L + (isKnown ? 1 : 0));
+            dictionaries.defineActor(out, actor);
             if (!isKnown) {
-                words.floor(out, floor.hlc(i));
+                dictionaries.floor(out, floor.hlc(i));
             }
         }
     }

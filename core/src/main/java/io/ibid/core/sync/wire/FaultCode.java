@@ -2,40 +2,40 @@ package io.ibid.core.sync.wire;
 
 import java.util.Locale;
 
-/** Why a session ended, as an ERROR says it. The number on the wire is the place in this list, from 1. */
+/** Why an ERROR ends a session. The code on the wire is the ordinal plus 1. */
 public enum FaultCode {
-    /** The partner broke the protocol. */
+    /** The remote peer broke the protocol. */
     PROTOCOL,
-    /** Another version of the protocol. */
+    /** The protocol versions differ. */
     VERSION,
-    /** Another database. */
+    /** The database ids differ. */
     DATABASE,
-    /** It was ourselves. */
+    /** The peer has dialed itself. */
     SELF,
-    /** There is another link between the two. */
+    /** Another link connects the same two peers. */
     DUPLICATE,
-    /** A copy of our own folder is running. */
+    /** A copy of this peer's folder is running. */
     COPY,
-    /** The credential does not do. */
+    /** The credential is missing or invalid. */
     AUTH,
-    /** Refused by a rule of this peer. */
+    /** A rule of the peer denies the connection. */
     DENIED,
-    /** Too many partners. */
+    /** The peer has too many connections. */
     CAPACITY,
-    /** Something was too large. */
+    /** A size or count exceeds its limit. */
     LIMIT,
-    /** More was sent than granted. */
+    /** The sender has exceeded its credit. */
     CREDIT,
-    /** The same document was needed again and again. */
+    /** The receiver has asked for the same document too often. */
     NEED,
-    /** Come back later. */
+    /** A temporary condition: reconnect later. */
     BUSY,
     /** This peer is stopping. */
     STOPPING;
 
     private static final FaultCode[] CODES = values();
 
-    /** Whether it will go on like this until somebody changes a setting, so that a log should say it. */
+    /** Whether the error recurs until a user changes a setting or logs in, so that it deserves a warning. */
     public boolean needsUserAction() {
         return switch (this) {
             case VERSION, DATABASE, SELF, COPY, AUTH -> true;
@@ -43,12 +43,12 @@ public enum FaultCode {
         };
     }
 
-    /** Likewise, and no login will help. */
+    /** Whether the error recurs until a setting is changed. */
     public boolean isMisconfiguration() {
         return needsUserAction() && this != AUTH;
     }
 
-    /** Whether the partner's row shows it as its last error. */
+    /** Whether the error becomes the remote peer's {@code last_error}. */
     public boolean isShownAsLastError(boolean isFromRemote) {
         return switch (this) {
             case DUPLICATE, STOPPING -> false;
@@ -57,7 +57,7 @@ public enum FaultCode {
         };
     }
 
-    /** Whether only a partner that breaks the rules can have caused it. */
+    /** Whether only a peer that breaks the protocol can cause the error. */
     public boolean isViolation() {
         return switch (this) {
             case PROTOCOL, LIMIT, CREDIT, NEED -> true;

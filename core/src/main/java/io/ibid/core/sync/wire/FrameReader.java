@@ -15,17 +15,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the frames of one direction of a session, message by message, so that each is acted upon before the next is read. Total: throws
- * nothing but {@link ProtocolException}. After one it must not be used again.
+ * Decodes the incoming frames of a session, one message at a time, so that each is handled before the next is read. Any input yields
+ * messages or a {@link ProtocolException}, after which the reader must not be used again.
  */
 public final class FrameReader {
     private final Ablation ablation;
     private ByteReader in = new ByteReader(new byte[0]);
-    private @Nullable Long hlc;
-    private @Nullable VocabularyReader words;
+    /** The timestamp in HELLO, from which each dictionary starts; null before HELLO. */
+    private @Nullable Long helloHlc;
+    private @Nullable DictionaryReader dictionaries;
     private ByLane<LaneReader> lanes = new ByLane<>();
 
-    private long previousSupplied;
+    // These fields are sent as differences from their previous values, or only when they change.
+    private long previousCommit;
     private long previousAcked;
     private long previousRevision;
     private long previousForgetSeen;
@@ -34,20 +36,42 @@ public final class FrameReader {
         this(Ablation.NONE);
     }
 
-    /** @param ablation rules to leave out */
+    /** @param ablation the checks to skip, for the simulator */
     public FrameReader(Ablation ablation) {
         this.ablation = ablation;
     }
 
-    /** Begins a frame; {@link #next} then gives its messages. */
+    /** Starts a frame, whose messages {@link #next} then returns. */
     public void open(byte[] frame) {
-        if (FrameHeader.isFresh(frame)) {
-            forget();
+        checkHeader(frame);
+        if ((frame[1] & FrameWriter.FRESH_DICTIONARIES) != 0) {
+            resetDictionaries();
         }
         in = new ByteReader(frame, FrameWriter.HEADER_BYTES, frame.length);
     }
 
-    private void forget() {
+    private static void checkHeader(byte[] frame) {
+        if (SyncThreshold.FRAME_BYTES.isExceededBy(frame.length)) {
+            throw new ProtocolException(
+                    FaultCode.LIMIT,
+                    "a frame of " + frame.length + " bytes; " + SyncThreshold.FRAME_BYTES.value() + " are allowed");
+        }
+        if (frame.length <= FrameWriter.HEADER_BYTES) {
+            throw new ProtocolException("a frame without messages");
+        }
+        if (frame[0] != FrameWriter.CHANNEL) {
+            throw new ProtocolException("a frame on the unknown channel " + (frame[0] & 0xff));
+        }
+        if ((frame[1] & 0xf0) != FrameWriter.VERSION) {
+            throw new ProtocolException(
+                    FaultCode.VERSION, "a frame of the unknown version " + ((frame[1] & 0xff) >>> 4));
+        }
+        if ((frame[1] & 0x0f & ~FrameWriter.FRESH_DICTIONARIES) != 0) {
+            throw new ProtocolException("a frame with the unknown flags " + (frame[1] & 0x0f));
+        }
+    }
+
+    private void resetDictionaries() {
         for (int lane = 0; lane < Limits.LANES; lane++) {
             LaneReader reader = lanes.find(lane);
             if (reader != null && reader.isInsideEntry()) {
@@ -55,10 +79,10 @@ public final class FrameReader {
             }
         }
         lanes = new ByLane<>();
-        words = null;
+        dictionaries = null;
     }
 
-    /** What a first frame says behind its HELLO to those who are asked about the connection; empty when it says nothing. */
+    /** Returns what follows HELLO in a first frame, for connection request handlers; empty if nothing does. */
     public static byte[] introduction(byte[] frame) {
         FrameReader reader = new FrameReader();
         reader.open(frame);
@@ -81,7 +105,7 @@ public final class FrameReader {
             } catch (ProtocolException e) {
                 throw e;
             } catch (IbidException | IllegalArgumentException e) {
-                // Decoders of values and the constructors of sorted things refuse what cannot be.
+                // Decoders of values and the constructors of sorted things reject invalid input.
                 throw new ProtocolException("malformed " + type + ": " + e.getMessage());
             }
         }
@@ -97,48 +121,40 @@ public final class FrameReader {
     }
 
     private Message read(MessageType type) {
-        if (hlc == null && type != MessageType.HELLO && type != MessageType.ERROR && type != MessageType.PING) {
+        if (helloHlc == null && type != MessageType.HELLO && type != MessageType.ERROR && type != MessageType.PING) {
             throw new ProtocolException(type + " before HELLO");
         }
         return switch (type) {
             case HELLO -> hello();
             case SUBS -> subs();
             case RESUME -> resume();
-            case RESUME_OK -> {
-                long revision = positive();
-                int lane = in.varint(Limits.LANES - 1);
-                List<Long> begun = numbers();
-                List<Long> returning = lane > 0 ? numbers() : List.of();
-                int unfinished = lane > 0 ? in.varint(Limits.LANES) : 0;
-                yield new Message.ResumeOk(
-                        revision, lane, begun, returning, unfinished, positive(), positive(), positive());
-            }
+            case RESUME_OK -> resumeOk();
             case RESET -> reset();
-            case HELD -> new Message.Held(words().collection(in), HoldingCodec.read(in));
-            case RECON -> new Message.Recon(positive(), ReconcilingCodec.read(in, words()));
+            case HELD -> new Message.Held(dictionaries().collection(in), HoldingCodec.read(in));
+            case RECON -> new Message.Recon(unsigned(), ReconcilingCodec.read(in, dictionaries()));
             case CHUNK -> chunk();
             case CUT -> cut();
             case ACK -> {
                 previousAcked += in.zigzag();
-                yield new Message.Ack(commit(previousAcked));
+                yield new Message.Ack(requireUnsigned(previousAcked));
             }
-            case NEED -> need();
-            case FORGET -> new Message.Forget(positive(), documents());
-            case CREDIT -> new Message.Credit(in.varint(Limits.LANES - 1), positive());
+            case NEED -> new Message.Need(needed());
+            case FORGET -> new Message.Forget(unsigned(), documents());
+            case CREDIT -> new Message.Credit(in.varint(Limits.LANES - 1), unsigned());
             case MODE -> new Message.Mode(flag());
             case REFUSED -> SetAsideCodec.readRefused(new ByteReader(in.blob()));
             case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()));
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->
-                new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), positive());
+                new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), unsigned());
         };
     }
 
     private Message hello() {
-        if (hlc != null) {
+        if (helloHlc != null) {
             throw new ProtocolException("a second HELLO");
         }
-        long protocol = positive();
+        long protocol = unsigned();
         if (protocol != Message.Hello.PROTOCOL) {
             throw new ProtocolException(
                     FaultCode.VERSION,
@@ -148,15 +164,15 @@ public final class FrameReader {
         byte[] peerKey = in.bytes(Message.Hello.PEER_KEY_BYTES);
         StoreId storeId = StoreId.of(in.bytes(StoreId.LENGTH));
         boolean isServer = flag();
-        long head = positive();
+        long head = unsigned();
         long clock = in.fixed64();
         byte[] nonce = in.bytes(Message.Hello.NONCE_BYTES);
         long capabilities = in.varint();
-        int frameBytesMax = (int) Math.min(positive(), SyncThreshold.FRAME_BYTES.value());
-        long ttl = positive();
+        int frameBytesMax = (int) Math.min(unsigned(), SyncThreshold.FRAME_BYTES.value());
+        long ttl = unsigned();
         byte[] credential = in.bytes(in.varint(Limits.CREDENTIAL_BYTES_MAX));
-        hlc = clock;
-        previousSupplied = head;
+        helloHlc = clock;
+        previousCommit = head;
         return new Message.Hello(
                 protocol,
                 databaseId,
@@ -173,11 +189,11 @@ public final class FrameReader {
     }
 
     private Message subs() {
-        long revision = positive();
+        long revision = unsigned();
         int size = listSize(3);
         List<Message.Query> added = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            long id = positive();
+            long id = unsigned();
             String text = "";
             Value.Struct arguments = Value.Struct.EMPTY;
             if (id != Message.Query.EVERYTHING) {
@@ -187,10 +203,10 @@ public final class FrameReader {
                 }
                 arguments = struct;
             }
-            long since = positive();
-            Message.Place place =
+            long since = unsigned();
+            Message.Place position =
                     since == 0 ? Message.Place.NONE : new Message.Place(since, in.fixed32(), in.fixed64());
-            added.add(new Message.Query(id, text, arguments, place));
+            added.add(new Message.Query(id, text, arguments, position));
         }
         return new Message.Subs(revision, added, numbers());
     }
@@ -198,35 +214,45 @@ public final class FrameReader {
     private Message resume() {
         int flags = in.varint(MessageType.RESUME_TOKEN
                 | MessageType.RESUME_TAGS
-                | MessageType.RESUME_FORGOTTEN
-                | MessageType.RESUME_UNFINISHED);
+                | MessageType.RESUME_EVICTED
+                | MessageType.RESUME_BACKFILLS);
         StoreId storeId = new StoreId(0, 0);
         long commit = 0;
         int chain = 0;
         List<Long> queries = List.of();
         if ((flags & MessageType.RESUME_TOKEN) != 0) {
             storeId = StoreId.of(in.bytes(StoreId.LENGTH));
-            commit = positive();
+            commit = unsigned();
             chain = in.fixed32();
             queries = numbers();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.RESUME_TAGS) != 0);
-        List<DocumentKey> forgotten = (flags & MessageType.RESUME_FORGOTTEN) != 0 ? documents() : List.of();
-        List<Message.Unfinished> unfinished = new ArrayList<>();
-        if ((flags & MessageType.RESUME_UNFINISHED) != 0) {
+        List<DocumentKey> evicted = (flags & MessageType.RESUME_EVICTED) != 0 ? documents() : List.of();
+        List<Message.Unfinished> backfills = new ArrayList<>();
+        if ((flags & MessageType.RESUME_BACKFILLS) != 0) {
             for (int left = in.varint(Limits.LANES); left > 0; left--) {
-                unfinished.add(unfinished());
+                backfills.add(interruptedBackfill());
             }
         }
-        return new Message.Resume(storeId, commit, chain, queries, tags, forgotten, unfinished);
+        return new Message.Resume(storeId, commit, chain, queries, tags, evicted, backfills);
     }
 
-    private Message.Unfinished unfinished() {
+    private Message.Unfinished interruptedBackfill() {
         List<Long> queries = numbers();
-        long commit = positive();
-        DocumentKey document = flag() ? words().document(in).key : null;
-        Message.Milestone reached = new Message.Milestone(commit, document, positive(), in.fixed32());
-        return new Message.Unfinished(queries, reached, tags(true), wanted());
+        long commit = unsigned();
+        DocumentKey document = flag() ? dictionaries().document(in).key() : null;
+        Message.Milestone checkpoint = new Message.Milestone(commit, document, unsigned(), in.fixed32());
+        return new Message.Unfinished(queries, checkpoint, tags(true), needed());
+    }
+
+    private Message resumeOk() {
+                long revision = unsigned();
+                int lane = in.varint(Limits.LANES - 1);
+                List<Long> fresh = numbers();
+                List<Long> returning = lane > 0 ? numbers() : List.of();
+                int resumed = lane > 0 ? in.varint(Limits.LANES) : 0;
+                return new Message.ResumeOk(
+                        revision, lane, fresh, returning, resumed, unsigned(), unsigned(), unsigned());
     }
 
     private Message reset() {
@@ -244,36 +270,36 @@ public final class FrameReader {
 
     private Message chunk() {
         int flags = in.varint(
-                MessageType.LANE_MASK | MessageType.HAS_TAGS | MessageType.CHUNK_READ_AT | MessageType.CHUNK_REACHED);
+                MessageType.LANE_MASK | MessageType.HAS_TAGS | MessageType.CHUNK_READ_AT | MessageType.CHUNK_CHECKPOINT);
         if ((flags & MessageType.CHUNK_READ_AT) != 0) {
-            previousSupplied += in.zigzag();
+            previousCommit += in.zigzag();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
-        Message.Milestone reached = (flags & MessageType.CHUNK_REACHED) != 0 ? milestone() : null;
+        Message.Milestone checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint() : null;
         byte[] bytes = in.blob();
         int lane = flags & MessageType.LANE_MASK;
-        LaneReader reader = lanes.get(lane, number -> new LaneReader(vocabulary(), ablation));
-        reader.sequence++;
+        LaneReader reader = lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
+        List<Message.Entry> entries = reader.feed(bytes);
         return new Message.Chunk(
-                lane, reader.sequence, commit(previousSupplied), tags, bytes.length, reader.feed(bytes), reached);
+                lane, reader.sequence(), requireUnsigned(previousCommit), tags, bytes.length, entries, checkpoint);
     }
 
-    private Message.Milestone milestone() {
-        long commit = commit(previousSupplied - positive());
-        return new Message.Milestone(commit, words().document(in).key, previousSupplied, in.fixed32());
+    private Message.Milestone checkpoint() {
+        long commit = requireUnsigned(previousCommit - unsigned());
+        return new Message.Milestone(commit, dictionaries().document(in).key(), previousCommit, in.fixed32());
     }
 
     private Message cut() {
         int flags = in.varint(
                 MessageType.LANE_MASK | MessageType.HAS_TAGS | MessageType.CUT_REVISION | MessageType.CUT_FORGET);
-        previousSupplied += in.zigzag();
-        long commit = commit(previousSupplied);
+        previousCommit += in.zigzag();
+        long commit = requireUnsigned(previousCommit);
         int chain = in.fixed32();
         if ((flags & MessageType.CUT_REVISION) != 0) {
-            previousRevision = positive();
+            previousRevision = unsigned();
         }
         if ((flags & MessageType.CUT_FORGET) != 0) {
-            previousForgetSeen = positive();
+            previousForgetSeen = unsigned();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
         int backfill = flags & MessageType.LANE_MASK;
@@ -288,7 +314,7 @@ public final class FrameReader {
                 tags);
     }
 
-    /** A CUT always closes what its lanes have sent so far; an entry that is not complete cannot belong to a unit. */
+    /** A CUT closes all that its lanes have carried so far, so it must not fall inside an entry. */
     private long cutSequence(int lane) {
         LaneReader reader = lanes.find(lane);
         if (reader == null) {
@@ -297,28 +323,24 @@ public final class FrameReader {
         if (reader.isInsideEntry()) {
             throw new ProtocolException("CUT inside an entry of lane " + lane);
         }
-        return reader.sequence;
+        return reader.sequence();
     }
 
-    private Message need() {
-        return new Message.Need(wanted());
-    }
-
-    private List<Message.Wanted> wanted() {
+    private List<Message.Wanted> needed() {
         int size = listSize(2);
-        List<Message.Wanted> wanted = new ArrayList<>();
+        List<Message.Wanted> needed = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            DocumentKey key = words().document(in).key;
-            wanted.add(new Message.Wanted(key, words().vector(in)));
+            DocumentKey key = dictionaries().document(in).key();
+            needed.add(new Message.Wanted(key, dictionaries().vector(in)));
         }
-        return wanted;
+        return needed;
     }
 
     private List<DocumentKey> documents() {
         int size = listSize(1);
         List<DocumentKey> keys = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            keys.add(words().document(in).key);
+            keys.add(dictionaries().document(in).key());
         }
         return keys;
     }
@@ -327,7 +349,7 @@ public final class FrameReader {
         int size = listSize(1);
         List<Long> numbers = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            numbers.add(positive());
+            numbers.add(unsigned());
         }
         return numbers;
     }
@@ -354,32 +376,32 @@ public final class FrameReader {
         return size;
     }
 
-    private VocabularyReader words() {
-        VocabularyReader now = words;
-        if (now == null) {
-            now = vocabulary();
-            words = now;
+    private DictionaryReader dictionaries() {
+        DictionaryReader current = dictionaries;
+        if (current == null) {
+            current = newDictionaries();
+            dictionaries = current;
         }
-        return now;
+        return current;
     }
 
-    private VocabularyReader vocabulary() {
-        if (hlc == null) {
+    private DictionaryReader newDictionaries() {
+        if (helloHlc == null) {
             throw new AssertionError("a dictionary before HELLO");
         }
-        return new VocabularyReader(hlc);
+        return new DictionaryReader(helloHlc);
     }
 
     private boolean flag() {
         return in.varint(1) == 1;
     }
 
-    /** A number that fits a signed long. */
-    private long positive() {
-        return commit(in.varint());
+    /** Reads a varint below 2^63. */
+    private long unsigned() {
+        return requireUnsigned(in.varint());
     }
 
-    private static long commit(long number) {
+    private static long requireUnsigned(long number) {
         if (number < 0) {
             throw new ProtocolException("a number beyond 2^63");
         }

@@ -10,40 +10,41 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the messages of one direction of a session into frames. What is added is sent, in this order: the dictionaries count on it. */
+/** Encodes the outgoing messages of a session into frames. Every frame must be sent, in order, or the dictionaries of the two peers diverge. */
 public final class FrameWriter {
     /** The channel of sessions. */
     static final int CHANNEL = 0;
     /** Version 1 in the high four bits. */
     static final int VERSION = 0x10;
-    /** This end's dictionaries start empty with this frame. */
+    /** The writer's dictionaries start empty with this frame. */
     static final int FRESH_DICTIONARIES = 0x02;
 
     static final int HEADER_BYTES = 2;
 
     private ByteWriter out = new ByteWriter();
-    /** For messages between the lanes. */
-    private @Nullable VocabularyWriter words;
+    /** For the fields of messages. Each lane has its own. */
+    private @Nullable DictionaryWriter dictionaries;
 
     private final long hlc;
     private ByLane<LaneWriter> lanes = new ByLane<>();
 
+    /** Whether the next frame must announce that the dictionaries were reset. */
     private boolean isFresh;
-    private long previousSupplied;
+
+    // These fields are sent as differences from their previous values, or only when they change.
+    private long previousCommit;
     private long previousAcked;
     private long previousRevision;
     private long previousForgetSeen;
 
-    /**
-     * @param hlc the clock that this side's HELLO tells
-     */
+    /** @param hlc the timestamp in our HELLO */
     public FrameWriter(long hlc) {
         this.hlc = hlc;
     }
 
     /** The lane's stream of entries. */
     public LaneWriter lane(int lane) {
-        return lanes.get(lane, number -> new LaneWriter(new VocabularyWriter(hlc)));
+        return lanes.get(lane, number -> new LaneWriter(new DictionaryWriter(hlc)));
     }
 
     /** Bytes of the lane's stream that no CHUNK has taken yet. */
@@ -52,25 +53,25 @@ public final class FrameWriter {
         return writer == null ? 0 : writer.pending();
     }
 
-    private VocabularyWriter words() {
-        VocabularyWriter now = words;
-        if (now == null) {
-            now = new VocabularyWriter(hlc);
-            words = now;
+    private DictionaryWriter dictionaries() {
+        DictionaryWriter current = dictionaries;
+        if (current == null) {
+            current = new DictionaryWriter(hlc);
+            dictionaries = current;
         }
-        return now;
+        return current;
     }
 
-    /** Bytes of the frame so far, 0 when nothing was added. */
+    /** The bytes of the current frame; 0 if no message was added. */
     public int size() {
         return out.size();
     }
 
     public boolean hasDictionaries() {
-        return words != null || !lanes.isEmpty();
+        return dictionaries != null || !lanes.isEmpty();
     }
 
-    /** Drops the dictionaries and what frames were written in, to save memory at both ends. Only between frames, and when no lane has bytes pending. */
+    /** Frees the dictionaries and buffers, at both ends. Allowed only between frames, and when no lane has bytes pending. */
     public void resetDictionaries() {
         if (out.size() > 0) {
             throw new AssertionError("the dictionaries cannot start empty inside a frame");
@@ -81,16 +82,16 @@ public final class FrameWriter {
             }
         }
         out = new ByteWriter(0);
-        words = null;
+        dictionaries = null;
         lanes = new ByLane<>();
         isFresh = true;
     }
 
-    /** The frame with everything added since the last one. */
+    /** Returns the current frame and starts the next. */
     public byte[] take() {
         byte[] frame = out.toByteArray();
         if (!hasDictionaries()) {
-            out = new ByteWriter(0); // a session at rest keeps no buffer for its PINGs
+            out = new ByteWriter(0); // an idle session keeps no buffer for its PINGs
         } else {
             out.clear();
         }
@@ -108,25 +109,17 @@ public final class FrameWriter {
             case Message.Hello m -> hello(m);
             case Message.Subs m -> subs(m);
             case Message.Resume m -> resume(m);
-            case Message.ResumeOk m -> {
-                out.varint(m.revision()).u8(m.lane());
-                numbers(m.queries());
-                if (m.lane() > 0) {
-                    numbers(m.returning());
-                    out.varint(m.unfinished());
-                }
-                out.varint(m.commit()).varint(m.documents()).varint(m.bytes());
-            }
+            case Message.ResumeOk m -> resumeOk(m);
             case Message.Reset m -> {
                 out.u8(m.reason().ordinal() + 1).varint(m.collections().size());
                 m.collections().forEach(out::text);
             }
             case Message.Recon m -> {
                 out.varint(m.query());
-                ReconcilingCodec.write(out, words(), m.step());
+                ReconcilingCodec.write(out, dictionaries(), m.step());
             }
             case Message.Held m -> {
-                words().collection(out, m.collection());
+                dictionaries().collection(out, m.collection());
                 HoldingCodec.write(out, m.holding());
             }
             case Message.Chunk m -> chunk(m);
@@ -135,7 +128,7 @@ public final class FrameWriter {
                 out.zigzag(m.commit() - previousAcked);
                 previousAcked = m.commit();
             }
-            case Message.Need m -> need(m.documents());
+            case Message.Need m -> needed(m.documents());
             case Message.Forget m -> {
                 out.varint(m.number());
                 documents(m.documents());
@@ -146,14 +139,14 @@ public final class FrameWriter {
             case Message.SetAside m -> out.blob(SetAsideCodec.write(m));
             case Message.Ping m -> out.u8(m.isAnswer() ? 1 : 0).fixed64(m.echo());
             case Message.Fault m ->
-                out.u8(m.code().number()).blob(shortened(m.text())).varint(m.retryAfterMs());
+                out.u8(m.code().number()).blob(truncate(m.text())).varint(m.retryAfterMs());
         }
     }
 
-    /** Appends to a frame with HELLO what those shall know who are asked about the connection. Who asks nobody skips it. */
-    public void addIntroduction(byte[] words) {
-        if (words.length > 0) {
-            out.u8(MessageType.INTRODUCTION).blob(words);
+    /** Appends, after HELLO, data for the remote peer's connection request handler. A peer without a handler skips it. */
+    public void addIntroduction(byte[] introduction) {
+        if (introduction.length > 0) {
+            out.u8(MessageType.INTRODUCTION).blob(introduction);
         }
     }
 
@@ -167,7 +160,7 @@ public final class FrameWriter {
                 .varint(m.frameBytesMax())
                 .varint(m.tombstoneTtlHours())
                 .blob(m.credential());
-        previousSupplied = m.head();
+        previousCommit = m.head();
     }
 
     private void subs(Message.Subs m) {
@@ -190,8 +183,8 @@ public final class FrameWriter {
     private void resume(Message.Resume m) {
         out.u8((m.commit() == 0 ? 0 : MessageType.RESUME_TOKEN)
                 | (m.tags().isEmpty() ? 0 : MessageType.RESUME_TAGS)
-                | (m.forgotten().isEmpty() ? 0 : MessageType.RESUME_FORGOTTEN)
-                | (m.unfinished().isEmpty() ? 0 : MessageType.RESUME_UNFINISHED));
+                | (m.forgotten().isEmpty() ? 0 : MessageType.RESUME_EVICTED)
+                | (m.unfinished().isEmpty() ? 0 : MessageType.RESUME_BACKFILLS));
         if (m.commit() != 0) {
             out.bytes(m.storeId().bytes()).varint(m.commit()).fixed32(m.chain());
             numbers(m.queries());
@@ -202,42 +195,52 @@ public final class FrameWriter {
         }
         if (!m.unfinished().isEmpty()) {
             out.varint(m.unfinished().size());
-            m.unfinished().forEach(this::unfinished);
+            m.unfinished().forEach(this::interruptedBackfill);
         }
     }
 
-    private void unfinished(Message.Unfinished download) {
-        numbers(download.queries());
-        Message.Milestone reached = download.reached();
-        out.varint(reached.commit()).u8(reached.document() == null ? 0 : 1);
-        if (reached.document() != null) {
-            words().document(out, reached.document());
+    private void interruptedBackfill(Message.Unfinished backfill) {
+        numbers(backfill.queries());
+        Message.Milestone checkpoint = backfill.reached();
+        out.varint(checkpoint.commit()).u8(checkpoint.document() == null ? 0 : 1);
+        if (checkpoint.document() != null) {
+            dictionaries().document(out, checkpoint.document());
         }
-        out.varint(reached.readAt()).fixed32(reached.chain());
-        if (download.tags().isEmpty()) {
+        out.varint(checkpoint.readAt()).fixed32(checkpoint.chain());
+        if (backfill.tags().isEmpty()) {
             out.varint(0);
         } else {
-            tags(download.tags());
+            tags(backfill.tags());
         }
-        need(download.needed());
+        needed(backfill.needed());
+    }
+
+    private void resumeOk(Message.ResumeOk m) {
+                out.varint(m.revision()).u8(m.lane());
+                numbers(m.queries());
+                if (m.lane() > 0) {
+                    numbers(m.returning());
+                    out.varint(m.unfinished());
+                }
+                out.varint(m.commit()).varint(m.documents()).varint(m.bytes());
     }
 
     private void chunk(Message.Chunk m) {
-        Message.Milestone reached = m.reached();
-        boolean isReadElsewhere = m.readAt() != previousSupplied;
+        Message.Milestone checkpoint = m.reached();
+        boolean hasReadAt = m.readAt() != previousCommit;
         out.u8(m.lane()
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
-                | (isReadElsewhere ? MessageType.CHUNK_READ_AT : 0)
-                | (reached == null ? 0 : MessageType.CHUNK_REACHED));
-        if (isReadElsewhere) {
-            out.zigzag(m.readAt() - previousSupplied);
-            previousSupplied = m.readAt();
+                | (hasReadAt ? MessageType.CHUNK_READ_AT : 0)
+                | (checkpoint == null ? 0 : MessageType.CHUNK_CHECKPOINT));
+        if (hasReadAt) {
+            out.zigzag(m.readAt() - previousCommit);
+            previousCommit = m.readAt();
         }
         tags(m.tags());
-        if (reached != null && reached.document() != null) {
-            out.varint(m.readAt() - reached.commit());
-            words().document(out, reached.document());
-            out.fixed32(reached.chain());
+        if (checkpoint != null && checkpoint.document() != null) {
+            out.varint(m.readAt() - checkpoint.commit());
+            dictionaries().document(out, checkpoint.document());
+            out.fixed32(checkpoint.chain());
         }
         out.blob(lane(m.lane()).take(m.length()));
     }
@@ -247,7 +250,7 @@ public final class FrameWriter {
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
                 | (m.revision() == previousRevision ? 0 : MessageType.CUT_REVISION)
                 | (m.forgetSeen() == previousForgetSeen ? 0 : MessageType.CUT_FORGET));
-        out.zigzag(m.commit() - previousSupplied).fixed32(m.chain());
+        out.zigzag(m.commit() - previousCommit).fixed32(m.chain());
         if (m.revision() != previousRevision) {
             out.varint(m.revision());
         }
@@ -255,22 +258,22 @@ public final class FrameWriter {
             out.varint(m.forgetSeen());
         }
         tags(m.tags());
-        previousSupplied = m.commit();
+        previousCommit = m.commit();
         previousRevision = m.revision();
         previousForgetSeen = m.forgetSeen();
     }
 
-    private void need(List<Message.Wanted> wanted) {
-        out.varint(wanted.size());
-        for (Message.Wanted document : wanted) {
-            words().document(out, document.key());
-            words().heldVector(out, document.vector());
+    private void needed(List<Message.Wanted> documents) {
+        out.varint(documents.size());
+        for (Message.Wanted document : documents) {
+            dictionaries().document(out, document.key());
+            dictionaries().heldVector(out, document.vector());
         }
     }
 
     private void documents(List<DocumentKey> keys) {
         out.varint(keys.size());
-        keys.forEach(key -> words().document(out, key));
+        keys.forEach(key -> dictionaries().document(out, key));
     }
 
     private void numbers(List<Long> numbers) {
@@ -285,8 +288,8 @@ public final class FrameWriter {
         }
     }
 
-    /** Cut between two characters. */
-    private static byte[] shortened(String text) {
+    /** Truncates at a character boundary. */
+    private static byte[] truncate(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         int end = SyncThreshold.ERROR_TEXT_BYTES.cap(bytes.length);
         while (end < bytes.length && end > 0 && (bytes[end] & 0xc0) == 0x80) {

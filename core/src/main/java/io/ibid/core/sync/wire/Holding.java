@@ -5,8 +5,8 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
 /**
- * How a supplier learns which of some changed documents the receiver holds. No query selects them any more, so they are sent only to
- * a receiver that has an older version which its query does select. Immutable.
+ * The steps of HELD, by which a sender learns which of some changed documents the receiver holds. No query selects these documents any
+ * more, so they are sent only to a receiver with an older version that its query does select. Immutable.
  */
 public sealed interface Holding {
 
@@ -15,16 +15,16 @@ public sealed interface Holding {
         return this instanceof Ask || this instanceof Listing;
     }
 
-    /** Supplier: there are so many documents in question, 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
+    /** Sender: asks about this many documents, from 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
     record Ask(int candidates) implements Holding {}
 
-    /** Receiver: these are all it holds. Ends the question, and answers any other of the same catching up. */
+    /** Receiver: all that it holds. Ends the exchange, and also answers later ones until the lane's next CUT. */
     record Filter(HashFilter held) implements Holding {}
 
-    /** Receiver: what it holds is more than what is asked for; the supplier shall name that. */
+    /** Receiver: a filter would be larger than a list of the candidates, so it asks for that list. */
     record ListPlease() implements Holding {}
 
-    /** Supplier: the keyed hashes of the documents in question. */
+    /** Sender: the keyed hashes of the candidates. */
     record Listing(List<Long> hashes) implements Holding {
         public Listing {
             hashes = List.copyOf(hashes);
@@ -32,9 +32,9 @@ public sealed interface Holding {
     }
 
     /**
-     * Receiver: of the documents listed it holds those at these places. Ends the question.
+     * Receiver: which of the listed candidates it holds. Ends the exchange.
      *
-     * @param places ascending, from 0
+     * @param places their indexes in the list, ascending from 0
      */
     record Hits(List<Integer> places) implements Holding {
         public Hits {

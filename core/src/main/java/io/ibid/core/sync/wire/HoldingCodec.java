@@ -7,11 +7,11 @@ import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a HELD behind its collection. Stateless. */
+/** Encodes the part of HELD that follows the collection. Stateless. */
 final class HoldingCodec {
     private static final int ASK = 0;
     private static final int FILTER = 1;
-    private static final int LIST_PLEASE = 2;
+    private static final int LIST_REQUEST = 2;
     private static final int LIST = 3;
     private static final int HITS = 4;
 
@@ -21,17 +21,17 @@ final class HoldingCodec {
         switch (holding) {
             case Holding.Ask(int candidates) -> out.u8(ASK).varint(candidates);
             case Holding.Filter(HashFilter held) -> held.write(out.u8(FILTER));
-            case Holding.ListPlease please -> out.u8(LIST_PLEASE);
+            case Holding.ListPlease request -> out.u8(LIST_REQUEST);
             case Holding.Listing(List<Long> hashes) -> {
                 out.u8(LIST).varint(hashes.size());
                 hashes.forEach(out::fixed64);
             }
-            case Holding.Hits(List<Integer> places) -> {
-                out.u8(HITS).varint(places.size());
+            case Holding.Hits(List<Integer> indexes) -> {
+                out.u8(HITS).varint(indexes.size());
                 int next = 0;
-                for (int place : places) {
-                    out.varint(place - next);
-                    next = place + 1;
+                for (int index : indexes) {
+                    out.varint(index - next);
+                    next = index + 1;
                 }
             }
         }
@@ -42,9 +42,9 @@ final class HoldingCodec {
         return switch (kind) {
             case ASK -> new Holding.Ask(atLeastOne(in.varint(SyncThreshold.HELD_CANDIDATES.intValue())));
             case FILTER -> new Holding.Filter(HashFilter.read(in));
-            case LIST_PLEASE -> new Holding.ListPlease();
+            case LIST_REQUEST -> new Holding.ListPlease();
             case LIST -> new Holding.Listing(hashes(in));
-            case HITS -> new Holding.Hits(places(in));
+            case HITS -> new Holding.Hits(indexes(in));
             default -> throw new ProtocolException("HELD of the unknown kind " + kind);
         };
     }
@@ -65,19 +65,19 @@ final class HoldingCodec {
         return hashes;
     }
 
-    private static List<Integer> places(ByteReader in) {
+    private static List<Integer> indexes(ByteReader in) {
         int size = size(in, 1);
-        List<Integer> places = new ArrayList<>(size);
+        List<Integer> indexes = new ArrayList<>(size);
         int next = 0;
         for (int i = 0; i < size; i++) {
-            int place = next + in.varint(SyncThreshold.HELD_CANDIDATES.intValue() - 1);
-            if (place >= SyncThreshold.HELD_CANDIDATES.intValue()) {
-                throw new ProtocolException("HELD with a hit at " + place);
+            int index = next + in.varint(SyncThreshold.HELD_CANDIDATES.intValue() - 1);
+            if (index >= SyncThreshold.HELD_CANDIDATES.intValue()) {
+                throw new ProtocolException("HELD with a hit at " + index);
             }
-            places.add(place);
-            next = place + 1;
+            indexes.add(index);
+            next = index + 1;
         }
-        return places;
+        return indexes;
     }
 
     private static int size(ByteReader in, int bytesPerItem) {

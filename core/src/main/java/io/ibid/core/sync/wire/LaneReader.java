@@ -7,34 +7,40 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The reading end of one lane: bytes go in as frames bring them, entries come out when their last byte has. */
+/** Reassembles the entries of one lane from its CHUNKs, which may end in the middle of an entry. */
 final class LaneReader {
     private static final int LENGTH_BYTES_MAX = 4;
 
     private final EntryReader entries;
-    private final boolean looksAtSizesLate;
-    private byte[] carried = new byte[0];
-    private int carriedLength;
-    long sequence;
+    private final Ablation ablation;
+    private byte[] partial = new byte[0];
+    private int partialLength;
+    private long sequence;
 
-    /** @param ablation rules to leave out */
-    LaneReader(VocabularyReader words, Ablation ablation) {
-        this.entries = new EntryReader(words, ablation);
-        this.looksAtSizesLate = ablation.has(Ablation.Switch.NOLIMIT);
+    LaneReader(DictionaryReader dictionaries, Ablation ablation) {
+        this.entries = new EntryReader(dictionaries, ablation);
+        this.ablation = ablation;
     }
 
-    /** Whether an entry has begun and not ended. */
+    /** Whether only a part of the last entry has arrived. */
     boolean isInsideEntry() {
-        return carriedLength > 0;
+        return partialLength > 0;
     }
 
+    /** The number of CHUNKs read so far. */
+    long sequence() {
+        return sequence;
+    }
+
+    /** Reads the bytes of one CHUNK, and returns the entries that end in it. */
     List<Message.Entry> feed(byte[] bytes) {
+        sequence++;
         byte[] stream = bytes;
         int end = bytes.length;
-        if (carriedLength > 0) {
-            carry(bytes, 0, bytes.length);
-            stream = carried;
-            end = carriedLength;
+        if (partialLength > 0) {
+            appendPartial(bytes, 0, bytes.length);
+            stream = partial;
+            end = partialLength;
         }
         List<Message.Entry> complete = new ArrayList<>();
         int at = 0;
@@ -43,11 +49,11 @@ final class LaneReader {
             complete.add(entries.read(new ByteReader(stream, start, start + length)));
             at = start + length;
         }
-        keep(stream, at, end);
+        keepRest(stream, at, end);
         return complete;
     }
 
-    /** Where the body of the entry at {@code at} begins, or 0 while its end has not come. */
+    /** Returns where the body of the entry at {@code at} starts, or 0 if the entry is incomplete. */
     private int bodyStart(byte[] stream, int at, int end) {
         int start = at;
         while (start < end && stream[start] < 0) {
@@ -61,7 +67,7 @@ final class LaneReader {
         }
         int length = bodyLength(stream, at);
         boolean isComplete = end - start - 1 >= length;
-        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !looksAtSizesLate)) {
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !ablation.has(Ablation.Switch.NOLIMIT))) {
             throw tooLong(String.valueOf(length));
         }
         return isComplete ? start + 1 : 0;
@@ -86,25 +92,25 @@ final class LaneReader {
                 "CHUNK with an entry of " + length + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
     }
 
-    private void keep(byte[] stream, int at, int end) {
-        if (stream == carried) {
+    private void keepRest(byte[] stream, int at, int end) {
+        if (stream == partial) {
             if (at > 0) {
-                carriedLength = end - at;
-                System.arraycopy(carried, at, carried, 0, carriedLength);
+                partialLength = end - at;
+                System.arraycopy(partial, at, partial, 0, partialLength);
             }
-            if (carriedLength == 0) {
-                carried = new byte[0];
+            if (partialLength == 0) {
+                partial = new byte[0];
             }
         } else if (at < end) {
-            carry(stream, at, end - at);
+            appendPartial(stream, at, end - at);
         }
     }
 
-    private void carry(byte[] bytes, int offset, int length) {
-        if (carried.length - carriedLength < length) {
-            carried = Arrays.copyOf(carried, Math.max(carriedLength + length, 2 * carried.length));
+    private void appendPartial(byte[] bytes, int offset, int length) {
+        if (partial.length - partialLength < length) {
+            partial = Arrays.copyOf(partial, Math.max(partialLength + length, 2 * partial.length));
         }
-        System.arraycopy(bytes, offset, carried, carriedLength, length);
-        carriedLength += length;
+        System.arraycopy(bytes, offset, partial, partialLength, length);
+        partialLength += length;
     }
 }

@@ -7,7 +7,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
 
-/** The writing end of one lane: entries go in whole, and come out as bytes cut wherever a frame is full. */
+/** Buffers the stream of one lane. Entries go in whole, and CHUNKs take the bytes out at any boundary. */
 public final class LaneWriter {
     private final EntryWriter entries;
     private final ByteWriter entry = new ByteWriter();
@@ -15,16 +15,16 @@ public final class LaneWriter {
     private int start;
     private int end;
 
-    LaneWriter(VocabularyWriter words) {
-        this.entries = new EntryWriter(words);
+    LaneWriter(DictionaryWriter dictionaries) {
+        this.entries = new EntryWriter(dictionaries);
     }
 
     /**
      * Appends one document's change to the stream.
      *
-     * @return the bytes it takes
-     * @throws ProtocolException {@link FaultCode#BUSY} when {@link EntryBounds} was not heeded; the session cannot go on then, but the
-     *     remote peer is not to blame
+     * @return the bytes appended
+     * @throws ProtocolException {@link FaultCode#BUSY} if the caller has not checked {@link EntryBounds}; that ends the session, but does
+     *     not blame the remote peer
      */
     public int append(DocumentKey key, Delta delta) {
         entry.clear();
@@ -33,9 +33,9 @@ public final class LaneWriter {
     }
 
     /**
-     * Appends word of one document's change, for a partner that has asked for no more.
+     * Appends the digest of one document's change, for a receiver in lazy mode.
      *
-     * @return the bytes it takes
+     * @return the bytes appended
      */
     public int appendDigest(DocumentKey key, VersionVector vv) {
         entry.clear();
@@ -52,7 +52,7 @@ public final class LaneWriter {
         }
         ByteWriter length = new ByteWriter(16).varint(entry.size());
         int bytes = length.size() + entry.size();
-        makeRoom(bytes);
+        ensureCapacity(bytes);
         length.copyTo(stream, end);
         entry.copyTo(stream, end + length.size());
         end += bytes;
@@ -62,26 +62,26 @@ public final class LaneWriter {
         return bytes;
     }
 
-    private void makeRoom(int bytes) {
+    private void ensureCapacity(int bytes) {
         if (stream.length - end < bytes) {
             int pending = end - start;
             int needed = pending + bytes;
             // An array that one huge document has grown is not doubled for the next one.
             int doubled = 2 * SyncThreshold.LANE_BUFFER_BYTES.cap(stream.length);
-            byte[] room = needed <= stream.length / 2 ? stream : new byte[Math.max(needed + pending / 2, doubled)];
-            System.arraycopy(stream, start, room, 0, pending);
-            stream = room;
+            byte[] target = needed <= stream.length / 2 ? stream : new byte[Math.max(needed + pending / 2, doubled)];
+            System.arraycopy(stream, start, target, 0, pending);
+            stream = target;
             start = 0;
             end = pending;
         }
     }
 
-    /** Bytes that wait to be taken. */
+    /** The bytes that no CHUNK has taken yet. */
     public int pending() {
         return end - start;
     }
 
-    /** The next bytes of the stream, at most so many. */
+    /** Removes and returns up to {@code max} bytes. */
     byte[] take(int max) {
         byte[] bytes = Arrays.copyOfRange(stream, start, start + Math.min(max, pending()));
         start += bytes.length;

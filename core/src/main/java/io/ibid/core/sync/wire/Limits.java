@@ -1,6 +1,6 @@
 package io.ibid.core.sync.wire;
 
-/** Sizes that the format of the messages fixes. The others are in {@link io.ibid.core.threshold.SyncThreshold}. */
+/** Sizes that the wire format fixes. The others are in {@link io.ibid.core.threshold.SyncThreshold}. */
 public final class Limits {
     /** Bytes of a database id or a credential. */
     public static final int CREDENTIAL_BYTES_MAX = 16 << 10;

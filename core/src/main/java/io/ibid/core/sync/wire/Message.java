@@ -11,31 +11,31 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one side of a session tells the other. A session is two directions at once: in each one side is the supplier of changes, the
- * other their receiver. Immutable; arrays are not to be changed. docs/wire.md has the bytes.
+ * A message of a session. Each record names the role that sends it in one direction: the sender of changes, their receiver, or both. The
+ * package's documentation lists the steps for a new message type. Immutable; arrays must not be modified.
  */
 public sealed interface Message {
 
     /** No collection has a filter. */
     SortedMap<String, Long> NO_TAGS = Collections.emptySortedMap();
 
-    /** The name in the protocol, for errors and traces. */
+    /** The name in docs/wire.md, for errors and traces. */
     default String label() {
         return MessageType.of(this).name();
     }
 
     /**
-     * Opens a session; the first message of each side.
+     * Both: the handshake, and the first message of each peer.
      *
      * @param protocol the version of the protocol, 1
      * @param peerKey the device's public key, 33 bytes
-     * @param head the sender's newest durable commit
-     * @param hlc the sender's hybrid clock
-     * @param nonce 16 random bytes of this link
-     * @param capabilities {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}, {@link #LARGE_VECTORS}, {@link #RESURRECTS}
-     * @param frameBytesMax the greatest frame that the sender takes
-     * @param tombstoneTtlHours 0: for ever
-     * @param credential empty when none is needed
+     * @param head the peer's newest durable commit
+     * @param hlc the peer's hybrid clock
+     * @param nonce 16 random bytes that identify this link
+     * @param capabilities the bits {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS}, {@link #LARGE_VECTORS} and {@link #RESURRECTS}
+     * @param frameBytesMax the largest frame that the peer accepts
+     * @param tombstoneTtlHours 0 means for ever
+     * @param credential empty if none is needed
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Hello(
@@ -55,23 +55,23 @@ public sealed interface Message {
 
         public static final long PROTOCOL = 1;
         public static final long LZ4 = 1;
-        /** New queries may come on lanes of their own; otherwise everything comes on lane 0. */
+        /** Backfills may use lanes of their own. Without this bit, everything uses lane 0. */
         public static final long LANES = 2;
-        /** {@link Mode} is served. */
+        /** The peer obeys {@link Mode}. */
         public static final long LAZY = 4;
 
         /** {@link Refused} and {@link SetAside} are sent and understood. */
         public static final long REFUSALS = 8;
         /** Entries may have any number of actors and dots. */
         public static final long LARGE_VECTORS = 64;
-        /** The sender's {@code stale_peer_policy} is RESURRECT. */
+        /** The peer's {@code stale_peer_policy} is RESURRECT. */
         public static final long RESURRECTS = 128;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
     }
 
-    /** Receiver: changes the set of queries that it wants. Revisions count from 1; query ids are never reused in a session. */
+    /** Receiver: adds and removes subscriptions. Revisions count from 1, and query ids are never reused in a session. */
     record Subs(long revision, List<Query> added, List<Long> removed) implements Message {
         public Subs {
             added = List.copyOf(added);
@@ -80,34 +80,34 @@ public sealed interface Message {
     }
 
     /**
-     * One query of a SUBS.
+     * One subscription of a SUBS.
      *
-     * @param id {@link #EVERYTHING} for all user collections, which only servers may ask for; it has no text
-     * @param text canonical
-     * @param since up to where the receiver has what the query selects; not used for queries that the token of RESUME covers
+     * @param id {@link #EVERYTHING} stands for all user collections, has no text, and is for servers only
+     * @param text in canonical form
+     * @param since the position up to which the receiver has what the query selects; unused if the token in RESUME covers the query
      */
     record Query(long id, String text, Value.Struct arguments, Place since) {
         public static final long EVERYTHING = 0;
     }
 
     /**
-     * A place in the supplier's history.
+     * A position in the sender's history.
      *
-     * @param commit 0 for none; then the rest is 0 too
-     * @param chain the first bytes of the supplier's commit chain there
-     * @param tag the filter of the collection there
+     * @param commit 0 for none, and then the other fields are 0 too
+     * @param chain the first bytes of the sender's commit chain at the commit
+     * @param tag the tag of the collection's filter at the commit
      */
     record Place(long commit, int chain, long tag) {
         public static final Place NONE = new Place(0, 0, 0);
     }
 
     /**
-     * Receiver: where it stands. Once, after the first SUBS.
+     * Receiver: presents its resume token. Sent once, after the first SUBS.
      *
-     * @param storeId the store that the token speaks of; with commit 0 there is no token and this is not used
-     * @param commit everything up to it is durable at the receiver, for the queries named
-     * @param forgotten documents that the receiver has evicted since
-     * @param unfinished downloads that broke off
+     * @param storeId the sender's store that the token refers to; unused without a token
+     * @param commit the receiver has, durably, all that the queries selected at this commit; 0 if there is no token
+     * @param forgotten the documents that the receiver has evicted since
+     * @param unfinished the interrupted backfills that the receiver could resume
      */
     record Resume(
             StoreId storeId,
@@ -124,7 +124,7 @@ public sealed interface Message {
             unfinished = List.copyOf(unfinished);
         }
 
-        /** Without downloads that broke off. */
+        /** Without interrupted backfills. */
         public Resume(
                 StoreId storeId,
                 long commit,
@@ -137,20 +137,19 @@ public sealed interface Message {
     }
 
     /**
-     * How far a backfill has come: everything that it had to send of the commits before, and of this one up to the document, was sent.
+     * The position of a backfill: it has sent everything of the commits before {@code commit}, and of that commit up to the document.
      *
-     * @param document null: all of the commit
-     * @param readAt the commit of the snapshot that it was read from last
-     * @param chain the first bytes of the commit chain there
+     * @param document null if the whole commit was sent
+     * @param readAt the commit of the snapshot that the backfill last read
+     * @param chain the first bytes of the commit chain at {@code readAt}
      */
     record Milestone(long commit, @Nullable DocumentKey document, long readAt, int chain) {}
 
     /**
-     * A download that broke off, and that the receiver still has.
+     * An interrupted backfill whose staged part the receiver has kept.
      *
-     * @param queries what it was for
-     * @param tags the supplier's filter then
-     * @param needed documents that have to come again all the same
+     * @param tags the sender's filter at the checkpoint
+     * @param needed the documents that must be sent again, although they precede the checkpoint
      */
     record Unfinished(List<Long> queries, Milestone reached, SortedMap<String, Long> tags, List<Wanted> needed) {
         public Unfinished {
@@ -160,14 +159,14 @@ public sealed interface Message {
     }
 
     /**
-     * Supplier: a lane is open.
+     * Sender: opens a lane.
      *
-     * @param queries those that begin from nothing: the receiver says of each with a {@link Recon} what it has
-     * @param returning of a backfill: its other queries, which go on from where the receiver has said they stood
-     * @param unfinished of a backfill: which of the downloads named in RESUME it carries on with, from 1; 0 for none
-     * @param commit what the lane starts from, 0 for the beginning
-     * @param documents how many there are in the collections of these queries, roughly
-     * @param bytes 0, reserved
+     * @param queries the queries that start from nothing; the receiver opens a {@link Recon} for each
+     * @param returning a backfill's other queries, which resume from the positions that the receiver has stated
+     * @param unfinished which backfill of RESUME the lane resumes, counted from 1; 0 for none
+     * @param commit where the lane starts; 0 for the beginning
+     * @param documents an estimate of the documents to send; 0 if unknown
+     * @param bytes an estimate of their size; 0 if unknown
      */
     record ResumeOk(
             long revision,
@@ -184,7 +183,7 @@ public sealed interface Message {
             returning = List.copyOf(returning);
         }
 
-        /** Of a lane that carries on with nothing. */
+        /** For a lane that resumes no backfill. */
         public ResumeOk(
                 long revision,
                 int lane,
@@ -197,33 +196,40 @@ public sealed interface Message {
         }
     }
 
-    /** Supplier: the token is void for these collections, or for all when none is named. */
+    /** Sender: the resume token is invalid for these collections, or for all if the list is empty. */
     record Reset(Reason reason, List<String> collections) implements Message {
         public Reset {
             collections = List.copyOf(collections);
         }
 
-        /** Numbered from 1. */
+        /** The code on the wire is the ordinal plus 1. */
         public enum Reason {
+            /** The token is for another store. */
             STORE,
+            /** The sender's history differs from the token's at that commit. */
             CHAIN,
+            /** The token's commit is newer than the sender's newest. */
             AHEAD,
+            /** The sender has purged tombstones that are newer than the token. */
             REAPED,
+            /** The sender no longer keeps the chain of the token's commit. */
             OLD,
+            /** The sender may have lost track of documents that are set aside. */
             ECHO,
+            /** The receiver's permissions have changed. */
             FILTER
         }
     }
 
     /**
-     * Supplier: a piece of a lane's stream of entries.
+     * Sender: a piece of a lane's stream of entries.
      *
-     * @param sequence from 1 on each lane
-     * @param readAt the commit of the snapshot it was read from
-     * @param tags filters per collection, when they changed
-     * @param length bytes of the stream in this piece: what counts against the credit
-     * @param entries those that end in this piece; a writer leaves them empty and takes the bytes from its {@link LaneWriter}
-     * @param reached how far the backfill is with this piece; null where it is not said
+     * @param sequence counts the CHUNKs of the lane from 1
+     * @param readAt the commit of the snapshot that the entries were read from
+     * @param tags the filter tags that have changed, by collection
+     * @param length the bytes of the stream in this piece, which count against the credit
+     * @param entries those that end in this piece; empty when sending, because the bytes come from the {@link LaneWriter}
+     * @param reached the backfill's position after this piece; null if none is stated
      */
     record Chunk(
             int lane,
@@ -238,7 +244,7 @@ public sealed interface Message {
             entries = List.copyOf(entries);
         }
 
-        /** Without a word on how far it is. */
+        /** Without a checkpoint. */
         public Chunk(
                 int lane, long sequence, long readAt, SortedMap<String, Long> tags, int length, List<Entry> entries) {
             this(lane, sequence, readAt, tags, length, entries, null);
@@ -249,15 +255,15 @@ public sealed interface Message {
     record Entry(DocumentKey key, Delta delta) {}
 
     /**
-     * Supplier: what came since the last CUT is a unit, to be applied whole.
+     * Sender: closes a unit, which is all that was sent since the previous CUT. The receiver applies it atomically.
      *
-     * @param commit the receiver has everything up to it once the unit is applied
-     * @param chain the first bytes of the commit chain there
-     * @param backfillLane the lane that is completed together with lane 0; 0 when none is
-     * @param sequence the last CHUNK of lane 0 that belongs to it
-     * @param backfillSequence likewise of the backfill lane
-     * @param revision the SUBS that it was made for
-     * @param forgetSeen the last FORGET that it takes into account
+     * @param commit the receiver has everything up to this commit once the unit is applied
+     * @param chain the first bytes of the commit chain at the commit
+     * @param backfillLane the backfill that completes with this unit; 0 for none
+     * @param sequence the unit's last CHUNK on lane 0
+     * @param backfillSequence the unit's last CHUNK on the backfill lane
+     * @param revision the last SUBS that the unit takes into account
+     * @param forgetSeen the last FORGET that the unit takes into account
      */
     record Cut(
             long commit,
@@ -270,26 +276,26 @@ public sealed interface Message {
             SortedMap<String, Long> tags)
             implements Message {}
 
-    /** Both: what the receiver lacks of a query, by its number, see {@link Reconciling}. */
+    /** Both: one step in the reconciliation of the query with this id. */
     record Recon(long query, Reconciling step) implements Message {}
 
-    /** Both: which documents of a collection the receiver holds, see {@link Holding}. */
+    /** Both: one step in finding out which of a collection's documents the receiver holds. */
     record Held(String collection, Holding holding) implements Message {}
 
-    /** Receiver: everything up to the CUT of this commit is durable. */
+    /** Receiver: the unit that ended with the CUT of this commit is durable. */
     record Ack(long commit) implements Message {}
 
-    /** Receiver: the other answer to a CUT: nothing was applied, these documents lack what their entries build on. */
+    /** Receiver: answers a CUT instead of ACK. Nothing was applied, because these deltas build on versions that the receiver lacks. */
     record Need(List<Wanted> documents) implements Message {
         public Need {
             documents = List.copyOf(documents);
         }
     }
 
-    /** A document to send again, by what the receiver has of it; empty: nothing. */
+    /** A document to send again, with the receiver's version vector; an empty vector asks for the whole document. */
     record Wanted(DocumentKey key, VersionVector vector) {}
 
-    /** Receiver: it has evicted these documents. Numbers count from 1; the list of RESUME is number 0. */
+    /** Receiver: reports evicted documents, which must be sent whole from now on. Numbers count from 1; the list in RESUME is number 0. */
     record Forget(long number, List<DocumentKey> documents) implements Message {
         public Forget {
             documents = List.copyOf(documents);
@@ -323,15 +329,15 @@ public sealed interface Message {
         }
     }
 
-    /** Receiver: how many bytes of CHUNKs the lane may have carried in all. Only grows. */
+    /** Receiver: flow control. The lane's CHUNKs may carry this many bytes in total since the session began. Never decreases. */
     record Credit(int lane, long total) implements Message {}
 
-    /** Receiver: whether lane 0 carries changes (eager, as in the beginning) or only says which there are (lazy), see {@link Delta#digest}. */
+    /** Receiver: whether lane 0 carries changes (eager, the initial mode) or only their {@linkplain Delta#digest digests} (lazy). */
     record Mode(boolean isLazy) implements Message {}
 
-    /** Both: are you there, and the answer, which repeats the number. */
+    /** Both: a keepalive probe, or its reply with the same payload. */
     record Ping(boolean isAnswer, long echo) implements Message {}
 
-    /** Both: the session ends, and why. The last message. */
+    /** Both: ERROR, the last message of a session. */
     record Fault(FaultCode code, String text, long retryAfterMs) implements Message {}
 }

@@ -2,7 +2,7 @@ package io.ibid.core.sync.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** The first byte of every message. */
+/** The first byte of each message, and the flags in the bytes that follow. */
 enum MessageType {
     HELLO(1),
     SUBS(2),
@@ -23,21 +23,21 @@ enum MessageType {
     REFUSED(129),
     SET_ASIDE(130);
 
-    /** From here on a message that is not understood is skipped: its length follows as a varint. */
+    /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
 
-    /** Behind HELLO; sessions skip it. */
+    /** Follows HELLO, for connection request handlers. Sessions skip it. */
     static final int INTRODUCTION = 0x80;
 
     static final int RESUME_TOKEN = 0x01;
     static final int RESUME_TAGS = 0x02;
-    static final int RESUME_FORGOTTEN = 0x04;
-    static final int RESUME_UNFINISHED = 0x08;
+    static final int RESUME_EVICTED = 0x04;
+    static final int RESUME_BACKFILLS = 0x08;
 
     static final int LANE_MASK = 0x07;
     static final int HAS_TAGS = 0x08;
     static final int CHUNK_READ_AT = 0x10;
-    static final int CHUNK_REACHED = 0x20;
+    static final int CHUNK_CHECKPOINT = 0x20;
     static final int CUT_REVISION = 0x10;
     static final int CUT_FORGET = 0x20;
 
@@ -59,7 +59,7 @@ enum MessageType {
         return number;
     }
 
-    /** The type with this first byte; null for an unknown one that is to be skipped. */
+    /** Returns null for an unknown type that is to be skipped. */
     static @Nullable MessageType of(int number) {
         MessageType type = BY_NUMBER[number];
         if (type == null && number < SKIPPABLE_FROM) {

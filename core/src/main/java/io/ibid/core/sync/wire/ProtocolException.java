@@ -3,7 +3,7 @@ package io.ibid.core.sync.wire;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
-/** The partner broke the protocol; the message names the message and what is wrong with it. */
+/** Ends a session with an ERROR, usually because the remote peer broke the protocol. The text is sent to that peer. */
 public final class ProtocolException extends IbidException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class ProtocolException extends IbidException {
         this(FaultCode.PROTOCOL, message);
     }
 
-    /** With a code of its own for the ERROR that the partner gets. */
+    /** @param fault the code of the ERROR */
     public ProtocolException(FaultCode fault, String message) {
         super(ErrorCode.SYNC_PROTOCOL, message);
         this.fault = fault;

@@ -6,11 +6,11 @@ import io.ibid.core.sync.reconcile.Range;
 import java.util.List;
 
 /**
- * The steps by which two peers find out what a query of the receiver selects at the supplier and not, or not at the same version, at the
- * receiver. In turns, the receiver first. Immutable.
+ * The steps of RECON, by which two peers find the documents of a query that the sender has and the receiver lacks or has in another version.
+ * The peers take turns, and the receiver starts. Immutable.
  */
 public sealed interface Reconciling {
-    /** Ranges and their items in one message. */
+    /** The most ranges and items in one message. */
     int RANGES_MAX = 20_000;
 
     /** Whether the sender of the direction sends this step, rather than its receiver. */
@@ -18,27 +18,27 @@ public sealed interface Reconciling {
         return this instanceof Equal || this instanceof Ranges || this instanceof Declined;
     }
 
-    /** Receiver: what it has comes to this; {@link Fingerprint#EMPTY}: send all there is. */
+    /** Receiver: the fingerprint of its documents. {@link Fingerprint#EMPTY} asks for everything. */
     record Open(Fingerprint fingerprint) implements Reconciling {}
 
-    /** Supplier: it comes to the same here. The end. */
+    /** Sender: the fingerprints are equal. Ends the exchange. */
     record Equal() implements Reconciling {}
 
-    /** Supplier: what it has, by ranges; none: there is nothing more to say. */
+    /** Sender: its documents, by range. An empty list means that all ranges are settled. */
     record Ranges(List<Range> ranges) implements Reconciling {
         public Ranges {
             ranges = List.copyOf(ranges);
         }
     }
 
-    /** Receiver: what it has in the ranges that are not settled. */
+    /** Receiver: its documents in the ranges that are not settled. */
     record Replies(List<Range> ranges) implements Reconciling {
         public Replies {
             ranges = List.copyOf(ranges);
         }
     }
 
-    /** Receiver: these documents shall come. The last one is the end. */
+    /** Receiver: asks for these documents. The last WANT ends the exchange. */
     record Want(List<Wanted> documents, boolean isLast) implements Reconciling {
         public Want {
             documents = List.copyOf(documents);
@@ -46,14 +46,14 @@ public sealed interface Reconciling {
     }
 
     /**
-     * @param hash of the name
-     * @param vector what the receiver has of it; empty: nothing
+     * @param hash the keyed hash of the document's key
+     * @param vector the receiver's version; empty if it has none
      */
     record Wanted(long hash, VersionVector vector) {}
 
-    /** Receiver: it is not worth it, all that the query selects shall come. The end. */
+    /** Receiver: gives up because too much differs, and asks for all that the query selects. Ends the exchange. */
     record Plain() implements Reconciling {}
 
-    /** Supplier: it does not compare, all that the query selects will come. The end. */
+    /** Sender: does not reconcile, and will send all that the query selects. Ends the exchange. */
     record Declined() implements Reconciling {}
 }

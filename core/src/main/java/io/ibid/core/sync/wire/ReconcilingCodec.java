@@ -10,7 +10,7 @@ import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a RECON behind its query. Stateless. */
+/** Encodes the part of RECON that follows the query id. Stateless. */
 final class ReconcilingCodec {
     private static final int OPEN = 0;
     private static final int EQUAL = 1;
@@ -24,7 +24,7 @@ final class ReconcilingCodec {
 
     private ReconcilingCodec() {}
 
-    static void write(ByteWriter out, VocabularyWriter words, Reconciling step) {
+    static void write(ByteWriter out, DictionaryWriter dictionaries, Reconciling step) {
         switch (step) {
             case Reconciling.Open(Fingerprint all) -> {
                 out.u8(OPEN).varint(all.count());
@@ -37,7 +37,7 @@ final class ReconcilingCodec {
             case Reconciling.Want(List<Reconciling.Wanted> documents, boolean isLast) -> {
                 out.u8(WANT).u8(isLast ? 1 : 0).varint(documents.size());
                 for (Reconciling.Wanted document : documents) {
-                    words.heldVector(out.fixed64(document.hash()), document.vector());
+                    dictionaries.heldVector(out.fixed64(document.hash()), document.vector());
                 }
             }
             case Reconciling.Plain plain -> out.u8(PLAIN);
@@ -46,13 +46,13 @@ final class ReconcilingCodec {
         }
     }
 
-    static Reconciling read(ByteReader in, VocabularyReader words) {
+    static Reconciling read(ByteReader in, DictionaryReader dictionaries) {
         int kind = in.u8();
         return switch (kind) {
             case OPEN -> new Reconciling.Open(fingerprint(in));
             case EQUAL -> new Reconciling.Equal();
             case RANGES -> new Reconciling.Ranges(RangeCodec.read(in, Reconciling.RANGES_MAX));
-            case WANT -> want(in, words);
+            case WANT -> want(in, dictionaries);
             case PLAIN -> new Reconciling.Plain();
             case REPLIES -> new Reconciling.Replies(RangeCodec.read(in, Reconciling.RANGES_MAX));
             case DECLINED -> new Reconciling.Declined();
@@ -68,7 +68,7 @@ final class ReconcilingCodec {
         return count == 0 ? Fingerprint.EMPTY : new Fingerprint(count, in.fixed64(), in.fixed64());
     }
 
-    private static Reconciling want(ByteReader in, VocabularyReader words) {
+    private static Reconciling want(ByteReader in, DictionaryReader dictionaries) {
         boolean isLast = in.varint(1) == 1;
         int size = in.count(WANTED_BYTES_MIN);
         if (SyncThreshold.LIST_ITEMS.isExceededBy(size)) {
@@ -77,7 +77,7 @@ final class ReconcilingCodec {
         List<Reconciling.Wanted> documents = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             long hash = in.fixed64();
-            VersionVector vector = words.vector(in);
+            VersionVector vector = dictionaries.vector(in);
             documents.add(new Reconciling.Wanted(hash, vector));
         }
         return new Reconciling.Want(documents, isLast);

@@ -44,7 +44,7 @@ class ReconciliationTest {
     }
 
     private static Item item(SplittableRandom random, long time) {
-        return new Item(new Place(time, random.nextLong()), random.nextLong(), random.nextLong());
+        return new Item(new SortKey(time, random.nextLong()), random.nextLong(), random.nextLong());
     }
 
     private static ItemSet set(List<Item> items, SplittableRandom random) {
@@ -57,7 +57,7 @@ class ReconciliationTest {
 
     private static TreeSet<Long> hashes(List<Item> items) {
         TreeSet<Long> hashes = new TreeSet<>();
-        items.forEach(item -> hashes.add(item.place().hash()));
+        items.forEach(item -> hashes.add(item.key().hash()));
         return hashes;
     }
 
@@ -95,9 +95,9 @@ class ReconciliationTest {
         ItemSet.Builder mine = new ItemSet.Builder();
         ItemSet.Builder theirs = new ItemSet.Builder();
         for (int i = 0; i < 500; i++) {
-            Item item = new Item(new Place(7, 42), i, random.nextLong());
+            Item item = new Item(new SortKey(7, 42), i, random.nextLong());
             mine.add(item);
-            theirs.add(i == 250 ? new Item(item.place(), i, item.low() + 1) : item);
+            theirs.add(i == 250 ? new Item(item.key(), i, item.low() + 1) : item);
         }
         Run run = run(mine.build(), theirs.build());
         assertThat(run.wanted).containsExactly(42L);
@@ -165,7 +165,7 @@ class ReconciliationTest {
             }
         }
         assertThat(read).isBetween(1, 19_999);
-        List<Range> backwards = List.of(new Range(Place.END, Range.SETTLED), new Range(Place.START, Range.SETTLED));
+        List<Range> backwards = List.of(new Range(SortKey.END, Range.SETTLED), new Range(SortKey.START, Range.SETTLED));
         assertThatThrownBy(() -> new Reconciliation(own, true).answer(backwards))
                 .isInstanceOf(IllegalArgumentException.class);
     }

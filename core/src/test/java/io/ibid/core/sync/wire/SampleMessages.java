@@ -7,7 +7,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.Item;
-import io.ibid.core.sync.reconcile.Place;
+import io.ibid.core.sync.reconcile.SortKey;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
@@ -82,12 +82,12 @@ final class SampleMessages {
                 new Message.Recon(
                         7,
                         new Reconciling.Ranges(List.of(
-                                new Range(new Place(HLC, 1L << 60), new Range.Sum(new Fingerprint(3, 4, 5))),
-                                new Range(Place.END, new Range.Settled())))),
+                                new Range(new SortKey(HLC, 1L << 60), new Range.Sum(new Fingerprint(3, 4, 5))),
+                                new Range(SortKey.END, new Range.Settled())))),
                 new Message.Recon(
                         7,
                         new Reconciling.Replies(List.of(new Range(
-                                Place.END, new Range.Listing(List.of(new Item(new Place(HLC + 9, -3), 6, 7))))))),
+                                SortKey.END, new Range.Listing(List.of(new Item(new SortKey(HLC + 9, -3), 6, 7))))))),
                 new Message.Recon(7, new Reconciling.Want(List.of(new Reconciling.Wanted(-9, vector)), false)),
                 new Message.Recon(
                         7, new Reconciling.Want(List.of(new Reconciling.Wanted(9, VersionVector.EMPTY)), true)),

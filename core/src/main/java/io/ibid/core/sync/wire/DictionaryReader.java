@@ -10,16 +10,16 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 
-/** The reading end's copy of a {@link VocabularyWriter}. */
-final class VocabularyReader {
-    private final Ring<Actor> actors = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<String> collections = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<Path> paths = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<Named> documents = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
+/** Reads what {@link DictionaryWriter} writes, and keeps the same dictionaries. */
+final class DictionaryReader {
+    private final Dictionary<Actor> actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<String> collections = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<Path> paths = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<Dictionary.Document> documents = new Dictionary<>(SyncThreshold.DICTIONARY_DOCUMENTS);
     private long previousHlc;
     private long previousFloor;
 
-    VocabularyReader(long firstHlc) {
+    DictionaryReader(long firstHlc) {
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
     }
@@ -43,7 +43,7 @@ final class VocabularyReader {
             return actors.get(number);
         }
         Actor actor = new Actor(in.fixed64(), in.fixed64());
-        actors.add(actor, false);
+        actors.add(actor);
         return actor;
     }
 
@@ -74,7 +74,7 @@ final class VocabularyReader {
         int start = in.position();
         String collection = in.text();
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
-            collections.add(collection, false);
+            collections.add(collection);
         }
         return collection;
     }
@@ -87,21 +87,21 @@ final class VocabularyReader {
         int start = in.position();
         Path path = CellCodec.readPath(in);
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
-            paths.add(path, false);
+            paths.add(path);
         }
         return path;
     }
 
-    Named document(ByteReader in) {
+    Dictionary.Document document(ByteReader in) {
         long number = in.varint();
         if (number != 0) {
             return documents.get(number);
         }
         String collection = collection(in);
         byte[] id = in.bytes(in.varint(DocumentId.BYTES_MAX));
-        Named document = new Named(new DocumentKey(collection, DocumentId.ofBytes(id)));
+        Dictionary.Document document = new Dictionary.Document(new DocumentKey(collection, DocumentId.ofBytes(id)));
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(id.length)) {
-            documents.add(document, false);
+            documents.add(document);
         }
         return document;
     }

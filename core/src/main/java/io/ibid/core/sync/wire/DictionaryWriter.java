@@ -10,30 +10,30 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
 
 /**
- * What the writing end of one stream (a lane, or the messages between them) has named so far. Each stream has its own, since an
- * entry is written long before the end that completes it is sent, and other lanes' frames may come in between.
+ * Writes actors, collections, paths and documents as {@link Dictionary} numbers, and timestamps as differences. Each lane has its own
+ * instance, and so have the messages: an entry is encoded long before its last byte is sent, and other frames may be sent in between.
  */
-final class VocabularyWriter {
-    private final Ring<Actor> actors = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<String> collections = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<Path> paths = new Ring<>(SyncThreshold.DICTIONARY_ITEMS);
-    private final Ring<DocumentKey> documents = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
-    private final Ring<Named> named = new Ring<>(SyncThreshold.DICTIONARY_DOCUMENTS);
+final class DictionaryWriter {
+    private final Dictionary<Actor> actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<String> collections = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<Path> paths = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
+    private final Dictionary<DocumentKey> documents = new Dictionary<>(SyncThreshold.DICTIONARY_DOCUMENTS);
+    private final Dictionary<Dictionary.Document> sentDocuments = new Dictionary<>(SyncThreshold.DICTIONARY_DOCUMENTS);
     private long previousHlc;
     private long previousFloor;
 
-    VocabularyWriter(long firstHlc) {
+    DictionaryWriter(long firstHlc) {
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
     }
 
-    /** A time as its distance to the one before in the stream. */
+    /** Writes a timestamp as its difference from the previous one. */
     void hlc(ByteWriter out, long hlc) {
         out.zigzag(hlc - previousHlc);
         previousHlc = hlc;
     }
 
-    /** A time of a floor. These have a row of their own, as floors are old and events are new. */
+    /** Writes a timestamp of a floor. Floors have their own sequence of differences, because they are old and events are new. */
     void floor(ByteWriter out, long hlc) {
         out.zigzag(hlc - previousFloor);
         previousFloor = hlc;
@@ -41,19 +41,19 @@ final class VocabularyWriter {
 
     void actor(ByteWriter out, Actor actor) {
         out.varint(actorNumber(actor));
-        newActor(out, actor);
+        defineActor(out, actor);
     }
 
-    /** The actor's number, 0 when it has none yet: then {@link #newActor} must follow. */
+    /** Returns 0 if the actor has no number yet, and then {@link #defineActor} must follow. */
     int actorNumber(Actor actor) {
         return actors.numberOf(actor);
     }
 
-    /** Spells the actor out if it has no number, and gives it one. */
-    void newActor(ByteWriter out, Actor actor) {
+    /** If the actor has no number, writes it in full and gives it one. */
+    void defineActor(ByteWriter out, Actor actor) {
         if (actors.numberOf(actor) == 0) {
             out.fixed64(actor.high()).fixed64(actor.low());
-            actors.add(actor, true);
+            actors.addIndexed(actor);
         }
     }
 
@@ -70,7 +70,7 @@ final class VocabularyWriter {
         }
     }
 
-    /** Writes what a receiver has of a document. A large vector is written as empty, which asks for the whole document. */
+    /** Writes the receiver's version of a document. A large vector is written as empty, which asks for the whole document. */
     void heldVector(ByteWriter out, VersionVector vector) {
         vector(out, SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(vector.size()) ? VersionVector.EMPTY : vector);
     }
@@ -82,7 +82,7 @@ final class VocabularyWriter {
             int start = out.size();
             out.text(collection);
             if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(out.size() - start)) {
-                collections.add(collection, true);
+                collections.addIndexed(collection);
             }
         }
     }
@@ -94,25 +94,25 @@ final class VocabularyWriter {
             int start = out.size();
             CellCodec.writePath(out, path);
             if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(out.size() - start)) {
-                paths.add(path, true);
+                paths.addIndexed(path);
             }
         }
     }
 
-    /** Names a document; what is returned may be remembered with it. */
-    Named document(ByteWriter out, DocumentKey key) {
+    /** Writes the key, and returns the vectors that are kept for the document. */
+    Dictionary.Document document(ByteWriter out, DocumentKey key) {
         int number = documents.numberOf(key);
         out.varint(number);
         if (number > 0) {
-            return named.get(number);
+            return sentDocuments.get(number);
         }
         collection(out, key.collection());
         byte[] id = key.id().bytes();
         out.blob(id);
-        Named document = new Named(key);
+        Dictionary.Document document = new Dictionary.Document(key);
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(id.length)) {
-            documents.add(key, true);
-            named.add(document, false);
+            documents.addIndexed(key);
+            sentDocuments.add(document);
         }
         return document;
     }
