@@ -150,6 +150,7 @@ final class SimulateCommand implements Callable<Integer> {
         Worlds.run(range[0], range[1], climate(peersOfEach, ablation), HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
+                report.syncState().forEach(out::println);
                 out.println(report);
                 throw broken(report.violation(), report.seed(), peersOfEach, "");
             }
@@ -166,6 +167,7 @@ final class SimulateCommand implements Callable<Integer> {
             Worlds.scenes(range[0], report -> {
                 if (report.violation() != null) {
                     report.trace().forEach(out::println);
+                    report.syncState().forEach(out::println);
                     throw CommandFailure.failure("a scenario violated an invariant: " + report);
                 }
                 messages.addAll(report.messages());
@@ -232,6 +234,7 @@ final class SimulateCommand implements Callable<Integer> {
         }
         out.println(report);
         if (report.violation() != null) {
+            report.syncState().forEach(out::println);
             throw broken(report.violation(), only, peers, "");
         }
         return 0;

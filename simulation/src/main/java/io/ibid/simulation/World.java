@@ -82,6 +82,7 @@ public final class World implements Cluster {
      * @param steps how many things were made to happen
      * @param messages the kinds of messages that were sent
      * @param trace the last lines
+     * @param syncState after a violation, a line for each session and each remote peer without one; otherwise empty
      */
     public record Report(
             long seed,
@@ -95,12 +96,14 @@ public final class World implements Cluster {
             long steps,
             SortedSet<String> messages,
             List<String> trace,
+            List<String> syncState,
             @Nullable Violation violation) {
 
         /** What the histories of single documents have found, before there was a world. */
         static Report ofHistory(long seed, String wrong) {
             Violation violation = new Violation("I1", wrong);
-            return new Report(seed, 0, 0, 0, 0, 0, 0, 0, 0, Collections.emptySortedSet(), List.of(), violation);
+            return new Report(
+                    seed, 0, 0, 0, 0, 0, 0, 0, 0, Collections.emptySortedSet(), List.of(), List.of(), violation);
         }
 
         /** One line, for people. */
@@ -224,7 +227,19 @@ public final class World implements Cluster {
                 steps,
                 seen.labels(),
                 trace.last(),
+                violation == null ? List.of() : syncState(),
                 violation);
+    }
+
+    private List<String> syncState() {
+        List<String> lines = new ArrayList<>();
+        for (SimulatedPeer peer : peers) {
+            SimulatedPeer.Process process = peer.process();
+            if (process != null) {
+                process.database().sync().describe().forEach(line -> lines.add(peer.address() + ": " + line));
+            }
+        }
+        return lines;
     }
 
     /** Everything happens by chance. */

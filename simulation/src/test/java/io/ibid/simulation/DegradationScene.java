@@ -13,7 +13,7 @@ class DegradationScene extends SessionScene {
 
     /** The rows of {@code system:sync_degradations}, each as direction, id and reason. */
     static List<String> degradations(SimulatedPeer peer) {
-        return Lab.process(peer).database().sync().degradations().rows().stream()
+        return Lab.process(peer).database().sync().status().degradations().rows().stream()
                 .map(row -> text(row, "direction") + " " + text(row, "document_id") + " " + text(row, "reason"))
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Links between peers: relays, silence, doubles, strangers, stops. */
+/** Links between peers: relays, keepalive, backoff, duplicates, rejections and stops. */
 class LinkTest extends SessionScene {
     @Test
     void changes_travel_over_a_peer_in_between() {
@@ -26,7 +27,7 @@ class LinkTest extends SessionScene {
         lab.write(b, t -> Lab.set(t, "cars", "c", "x", 2));
         lab.run(100);
         assertThat(Lab.field(a, "cars", "c", "x")).isEqualTo("2");
-        // What came from a partner does not go back to it.
+        // What came from a remote peer does not go back to it.
         assertThat(lab.commits.stream().filter(line -> line.contains("unit"))).hasSize(4);
     }
 
@@ -39,6 +40,41 @@ class LinkTest extends SessionScene {
         lab.network.healAll();
         lab.run(6_000);
         assertThat(status()).isEqualTo(Value.of("Connected"));
+    }
+
+    @Test
+    void a_retry_interval_replaces_the_longest_delay_between_dials() {
+        assertThat(dialsInALongOutage(0)).isBetween(120 / 6, 120 / 4 + 1);
+        assertThat(dialsInALongOutage(20_000)).isBetween(120 / 24, 120 / 16 + 1);
+        assertThat(dialsInALongOutage(500)).isBetween(150, 301);
+    }
+
+    /** Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer answers each one with ERROR. */
+    private int dialsInALongOutage(long retryIntervalMs) {
+        lab = new Lab();
+        connect();
+        Lab.process(device).database().sync().setRetryIntervalMs(retryIntervalMs);
+        Lab.process(server).database().sync().stop();
+        lab.run(120_000);
+        lab.sent.clear();
+        lab.run(120_000);
+        return (int) lab.labels().stream().filter("ERROR"::equals).count();
+    }
+
+    @Test
+    void the_progress_of_a_remote_peer_is_one_line_with_and_without_a_session() {
+        connect();
+        insertCars(server, 1);
+        lab.run(2_000);
+        SyncEngine sync = Lab.process(device).database().sync();
+        String progress = "server " + server.peerKey() + " store=\\S+ acked=1 delivered=1 token=1 set-aside=0/0";
+        assertThat(sync.describe())
+                .singleElement()
+                .asString()
+                .matches("OPEN peer-0 \\| " + progress + " \\| .* \\| .*");
+        sync.stop();
+        lab.run(100);
+        assertThat(sync.describe()).singleElement().asString().matches("no session: " + progress);
     }
 
     private Value status() {
@@ -63,7 +99,7 @@ class LinkTest extends SessionScene {
     }
 
     @Test
-    void who_is_refused_for_a_link_that_only_the_partner_believes_in_dials_again() {
+    void a_dialer_that_is_rejected_as_the_duplicate_of_a_half_open_link_dials_again() {
         List<SimulatedPeer> two = Stream.of(lab.peer(true), lab.peer(true))
                 .sorted(Comparator.comparing(SimulatedPeer::peerKey))
                 .toList();

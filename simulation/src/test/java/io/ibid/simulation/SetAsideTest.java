@@ -65,7 +65,7 @@ class SetAsideTest extends DegradationScene {
     void a_refusal_holds_back_the_synced_commit_across_restarts_until_the_change_is_accepted() {
         refuseSecret();
         assertOnlySecretIsSetAside();
-        assertThat(Lab.process(device).database().sync().serverHas())
+        assertThat(Lab.process(device).database().sync().peers().serverHas())
                 .as("the cleanup of others does not wait")
                 .isEqualTo(3);
 

@@ -13,7 +13,6 @@ import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.MisdatedDocuments;
 import io.ibid.core.sync.peer.PeerProgress;
@@ -36,7 +35,6 @@ import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -250,30 +248,5 @@ public final class SyncEngine {
                 .filter(peer -> all.stream().noneMatch(session -> session.isWith(peer.key())));
         return Stream.concat(all.stream().map(Session::toString), absent.map(peer -> "no session: " + peer))
                 .toList();
-    }
-
-    // TEMP
-    public long serverHas() {
-        return peers().serverHas();
-    }
-
-    public SystemCollection degradations() {
-        return status.degradations();
-    }
-
-    public void purged(List<DocumentKey> tombstones) {
-        peers().onPurged(tombstones);
-    }
-
-    public boolean doubtsClock() {
-        return peers().doubtsClock();
-    }
-
-    public void tellMilliseconds(boolean does) {
-        status.useMilliseconds(does);
-    }
-
-    public SortedMap<String, Long> causalGaps() {
-        return status.causalGaps();
     }
 }

@@ -142,6 +142,7 @@ final class SystemInfo implements SystemCollection {
         rows.add("replication", "connections_websocket", Value.of(0));
         rows.add("replication", "is_connected_to_ditto_cloud", Value.of(server));
         database.sync()
+                .status()
                 .causalGaps()
                 .forEach((collection, count) ->
                         rows.add("replication", "causal_gaps[" + collection + "]", Value.of(count)));

@@ -86,7 +86,10 @@ public record ResumeToken(
         out.varint(parked.size());
         parked.forEach((key, position) -> {
             write(out, key);
-            out.varint(position.commit()).fixed32(position.chain()).fixed64(position.tag()).varint(position.untilMs());
+            out.varint(position.commit())
+                    .fixed32(position.chain())
+                    .fixed64(position.tag())
+                    .varint(position.untilMs());
         });
         out.varint(comparedMs);
         if (partial == null) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionKey {
     /** @param fingerprint null while the scan runs */
-    private record Scan(Selection selection, long commit, @Nullable Fingerprint fingerprint) {}
+    private record Scan(
+            Selection selection, long commit, @Nullable Fingerprint fingerprint) {}
 
     private final byte[] dialerNonce;
     private final byte[] listenerNonce;
@@ -62,6 +63,10 @@ public final class SessionKey {
     }
 
     private @Nullable Scan scanOf(Selection selection, long commit) {
-        return lastScan != null && lastScan.commit() == commit && lastScan.selection().equals(selection) ? lastScan : null;
+        return lastScan != null
+                        && lastScan.commit() == commit
+                        && lastScan.selection().equals(selection)
+                ? lastScan
+                : null;
     }
 }

@@ -46,7 +46,8 @@ final class EntryWriter {
     void write(ByteWriter out, DocumentKey key, Delta delta) {
         ByteWriter name = new ByteWriter(32);
         Dictionary.Document document = dictionaries.document(name, key);
-        boolean isFresh = !document.vv().isAtMost(delta.vv()) || !document.reap().isAtMost(delta.reap());
+        boolean isFresh =
+                !document.vv().isAtMost(delta.vv()) || !document.reap().isAtMost(delta.reap());
         VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv();
         VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap();
         VersionVector floor = beyond(delta.floor(), delta.reap());

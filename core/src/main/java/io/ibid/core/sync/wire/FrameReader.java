@@ -23,6 +23,7 @@ public final class FrameReader {
     private ByteReader in = new ByteReader(new byte[0]);
     /** The timestamp in HELLO, from which each dictionary starts; null before HELLO. */
     private @Nullable Long helloHlc;
+
     private @Nullable DictionaryReader dictionaries;
     private ByLane<LaneReader> lanes = new ByLane<>();
 
@@ -246,13 +247,12 @@ public final class FrameReader {
     }
 
     private Message resumeOk() {
-                long revision = unsigned();
-                int lane = in.varint(Limits.LANES - 1);
-                List<Long> fresh = numbers();
-                List<Long> returning = lane > 0 ? numbers() : List.of();
-                int resumed = lane > 0 ? in.varint(Limits.LANES) : 0;
-                return new Message.ResumeOk(
-                        revision, lane, fresh, returning, resumed, unsigned(), unsigned(), unsigned());
+        long revision = unsigned();
+        int lane = in.varint(Limits.LANES - 1);
+        List<Long> fresh = numbers();
+        List<Long> returning = lane > 0 ? numbers() : List.of();
+        int resumed = lane > 0 ? in.varint(Limits.LANES) : 0;
+        return new Message.ResumeOk(revision, lane, fresh, returning, resumed, unsigned(), unsigned(), unsigned());
     }
 
     private Message reset() {
@@ -269,8 +269,10 @@ public final class FrameReader {
     }
 
     private Message chunk() {
-        int flags = in.varint(
-                MessageType.LANE_MASK | MessageType.HAS_TAGS | MessageType.CHUNK_READ_AT | MessageType.CHUNK_CHECKPOINT);
+        int flags = in.varint(MessageType.LANE_MASK
+                | MessageType.HAS_TAGS
+                | MessageType.CHUNK_READ_AT
+                | MessageType.CHUNK_CHECKPOINT);
         if ((flags & MessageType.CHUNK_READ_AT) != 0) {
             previousCommit += in.zigzag();
         }

@@ -216,13 +216,13 @@ public final class FrameWriter {
     }
 
     private void resumeOk(Message.ResumeOk m) {
-                out.varint(m.revision()).u8(m.lane());
-                numbers(m.queries());
-                if (m.lane() > 0) {
-                    numbers(m.returning());
-                    out.varint(m.unfinished());
-                }
-                out.varint(m.commit()).varint(m.documents()).varint(m.bytes());
+        out.varint(m.revision()).u8(m.lane());
+        numbers(m.queries());
+        if (m.lane() > 0) {
+            numbers(m.returning());
+            out.varint(m.unfinished());
+        }
+        out.varint(m.commit()).varint(m.documents()).varint(m.bytes());
     }
 
     private void chunk(Message.Chunk m) {

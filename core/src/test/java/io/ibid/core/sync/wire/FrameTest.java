@@ -177,7 +177,7 @@ class FrameTest {
         assertRefused("unknown flags 5", new byte[] {0, 0x15, 15});
         assertRefused("unknown type 0", new byte[] {0, 0x10, 0});
         assertRefused("unknown type 127", new byte[] {0, 0x10, 0x7f});
-        assertRefused("malformed ACK: Cut off", new byte[] {0, 0x10, 10});
+        assertRefused("malformed ACK: Truncated input", new byte[] {0, 0x10, 10});
         assertRefused("malformed RECON", new byte[] {0, 0x10, 6});
         assertRefused("RECON of the unknown kind 7", new byte[] {0, 0x10, 6, 0, 7});
         assertRefused("malformed RECON", recon(2, 20_001, new byte[100_000]));
