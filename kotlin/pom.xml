@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ibid</groupId>
+    <artifactId>ibid</artifactId>
+    <version>0.1.0</version>
+  </parent>
+  <artifactId>ibid-kotlin</artifactId>
+  <name>Ibid kotlin</name>
+  <description>Suspending calls, flows and data classes for Kotlin applications that embed Ibid</description>
+
+  <properties>
+    <kotlin>2.2.21</kotlin>
+    <coroutines>1.10.2</coroutines>
+    <!-- A daemon would start a second JVM and outlive the build. -->
+    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+    <ibid.test.jvms>1</ibid.test.jvms>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
+    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin}</version></dependency>
+    <!-- Jackson's module would bring an older version than that of the standard library. -->
+    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>${kotlin}</version></dependency>
+    <dependency><groupId>org.jetbrains.kotlinx</groupId><artifactId>kotlinx-coroutines-core-jvm</artifactId><version>${coroutines}</version></dependency>
+    <dependency><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-kotlin</artifactId><version>${jackson}</version></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <sourceDirectory>src/main/kotlin</sourceDirectory>
+    <testSourceDirectory>src/test/kotlin</testSourceDirectory>
+    <plugins>
+      <plugin>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-maven-plugin</artifactId>
+        <version>${kotlin}</version>
+        <configuration>
+          <jvmTarget>${maven.compiler.release}</jvmTarget>
+          <args><arg>-Werror</arg></args>
+        </configuration>
+        <executions>
+          <execution><id>compile</id><goals><goal>compile</goal></goals></execution>
+          <execution><id>test-compile</id><goals><goal>test-compile</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive><manifestEntries><Automatic-Module-Name>ibid.kotlin</Automatic-Module-Name></manifestEntries></archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- Compiling these tests takes longer than running them. -->
+      <id>quick</id>
+      <activation><property><name>ibid.quick</name></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+  </profiles>
+</project>
