@@ -221,7 +221,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     }
 
     private static void recordProgress(Session closed) {
-        List<PeerProgress.LanePosition> lanes = closed.sender().places().stream()
+        List<PeerProgress.LanePosition> lanes = closed.sender().positions().stream()
                 .map(lane -> new PeerProgress.LanePosition(lane.collections(), lane.commit()))
                 .toList();
         closed.progress()

@@ -15,32 +15,41 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a partner has still to get, as the change index tells it: the documents of its collections that have changed since, whether its
- * conditions select them or not, and their mean size in the store. An estimate. Immutable; any thread.
+ * An estimate of what is still to be sent to a remote peer. It counts the changed documents of the subscribed collections, whether or not
+ * the conditions select them, and takes their size from samples. Immutable; any thread.
  */
 public record BacklogEstimate(long documents, long bytes) {
     public static final BacklogEstimate NOTHING = new BacklogEstimate(0, 0);
 
-    /** The partner's own documents are stepped over, but not for ever. */
-    private static final int STEPS_PER_DOCUMENT = 10;
+    /** Bounds the index entries that are read, since skipped entries do not count toward the limit of documents. */
+    private static final int ENTRIES_PER_DOCUMENT = 10;
 
     /**
-     * Where a supplier stands with a partner.
+     * The position of a scan in the change index.
      *
-     * @param collections what the partner takes; null for all user collections
-     * @param commit everything up to it was dealt with
-     * @param document of the commit after it, everything up to this one too; null for nothing of it
+     * @param collections the subscribed collections; null for all user collections
+     * @param commit the scan has passed all earlier commits
+     * @param document the scan has passed the commit up to this document; null if it has passed all of the commit
      */
-    public record Place(
+    public record Position(
             @Nullable SortedSet<String> collections,
             long commit,
             @Nullable DocumentKey document) {}
 
-    /** The documents of one collection that were met, and the sizes of some. */
-    private static final class Met {
-        long documents;
-        int samples;
-        long sampledBytes;
+    /** Counts the documents of one collection, and samples their sizes. */
+    private static final class Sampler {
+        private long documents;
+        private int samples;
+        private long sampledBytes;
+
+        void add(Published snapshot, DocumentKey key) {
+            documents++;
+            Record record = SyncThreshold.ESTIMATE_SAMPLES.isReachedBy(samples) ? null : snapshot.record(key);
+            if (record != null) {
+                samples++;
+                sampledBytes += record.sizeBytes();
+            }
+        }
 
         long bytes() {
             return samples == 0 ? 0 : documents * sampledBytes / samples;
@@ -48,64 +57,54 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * What lies beyond the place; of more than so many documents only so many are counted.
+     * Estimates the changes after the position, and stops counting at the limit.
      *
-     * @param partner what it has brought itself does not count; null: everything does
+     * @param remote changes that came from this store do not count; null to count all
      */
-    public static BacklogEstimate beyond(Published state, Place place, @Nullable StoreId partner, SyncThreshold limit) {
-        SortedMap<String, Met> byCollection = new TreeMap<>();
+    public static BacklogEstimate beyond(
+            Published snapshot, Position position, @Nullable StoreId remote, SyncThreshold limit) {
+        SortedMap<String, Sampler> byCollection = new TreeMap<>();
         long documents = 0;
-        try (ChangeScan scan = state.changes(place.collections(), place.commit(), place.document())) {
+        try (ChangeScan scan = snapshot.changes(position.collections(), position.commit(), position.document())) {
             ChangeEntry entry = scan.next();
-            for (long steps = STEPS_PER_DOCUMENT * limit.value();
-                    steps > 0 && entry != null && !limit.isReachedBy(documents);
-                    steps--) {
-                if (!entry.evicted() && (partner == null || !partner.equals(entry.origin()))) {
+            for (long entriesLeft = ENTRIES_PER_DOCUMENT * limit.value();
+                    entriesLeft > 0 && entry != null && !limit.isReachedBy(documents);
+                    entriesLeft--) {
+                if (!entry.evicted() && (remote == null || !remote.equals(entry.origin()))) {
                     documents++;
-                    meet(
-                            state,
-                            entry.key(),
-                            byCollection.computeIfAbsent(entry.key().collection(), name -> new Met()));
+                    byCollection
+                            .computeIfAbsent(entry.key().collection(), name -> new Sampler())
+                            .add(snapshot, entry.key());
                 }
                 entry = scan.next();
             }
         }
         return new BacklogEstimate(
-                documents, byCollection.values().stream().mapToLong(Met::bytes).sum());
-    }
-
-    private static void meet(Published state, DocumentKey key, Met met) {
-        met.documents++;
-        if (!SyncThreshold.ESTIMATE_SAMPLES.isReachedBy(met.samples)) {
-            Record record = state.record(key);
-            if (record != null) {
-                met.samples++;
-                met.sampledBytes += record.sizeBytes();
-            }
-        }
+                documents,
+                byCollection.values().stream().mapToLong(Sampler::bytes).sum());
     }
 
     /**
-     * What is to come, looked at in little time. Of a partner that has nothing yet, or not said what, it is all that the collections hold: it
-     * decides by that whether it is worth while to compare.
+     * A quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the remote peer decides by that
+     * number whether a reconciliation is worthwhile.
      */
-    static BacklogEstimate estimate(Published state, Place place, StoreId partner) {
+    static BacklogEstimate forResumeOk(Published snapshot, Position position, StoreId remote) {
         BacklogEstimate counted =
-                beyond(state, place, place.commit() == 0 ? null : partner, SyncThreshold.ESTIMATE_DOCUMENTS);
-        if (counted.documents < SyncThreshold.ESTIMATE_DOCUMENTS.value() || place.commit() > 0) {
+                beyond(snapshot, position, position.commit() == 0 ? null : remote, SyncThreshold.ESTIMATE_DOCUMENTS);
+        if (counted.documents < SyncThreshold.ESTIMATE_DOCUMENTS.value() || position.commit() > 0) {
             return counted;
         }
         long documents = 0;
-        for (String collection : place.collections() == null ? users(state) : List.copyOf(place.collections())) {
-            documents += state.source(ReadSettings.SHOWN).count(collection);
+        for (String collection : position.collections() == null ? userCollections(snapshot) : position.collections()) {
+            documents += snapshot.source(ReadSettings.SHOWN).count(collection);
         }
         return documents <= counted.documents
                 ? counted
                 : new BacklogEstimate(documents, Math.round((double) counted.bytes / counted.documents * documents));
     }
 
-    private static List<String> users(Published state) {
-        return state.collections().stream()
+    private static List<String> userCollections(Published snapshot) {
+        return snapshot.collections().stream()
                 .filter(DocumentKey::isUserCollection)
                 .toList();
     }

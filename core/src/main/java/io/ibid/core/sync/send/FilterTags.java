@@ -4,6 +4,7 @@ import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
 import io.ibid.core.sync.wire.Message;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -12,108 +13,105 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A supplier's memory of its filter for one partner, kept by the partner: per collection a number that stands for the rules by which
- * documents were let through, 0 (left out) for no restriction. A resume token promises everything that passed the filter, so when the
- * filter was another one then, the collection is gone through again from its beginning. A number cannot tell whether a filter got narrower
- * or wider, so any difference counts as wider. Loop only.
+ * Detects changes of our filter toward the remote peer, that is, of our sync scopes and the peer's read rules. A <i>tag</i> is a number
+ * that stands for the filter of one collection. The peer stores the tags with its resume token, because a token covers only the documents
+ * that passed the filter at that time. A tag cannot show whether a filter became narrower or wider, so any change counts as wider. Loop
+ * only.
  */
 final class FilterTags {
-    /** Nothing of the collection is sent. */
-    private static final long SHUT = 1;
+    /** The tag of a collection that a map of tags does not name. */
+    private static final long UNRESTRICTED = 0;
+
+    /** The tag of a collection that a sync scope withholds. Greater tags stand for read rules. */
+    private static final long OUT_OF_SCOPE = 1;
 
     private final Access access;
-    private final RemotePeer partner;
-    /** What the partner knows. */
-    private SortedMap<String, Long> told = Message.NO_TAGS;
-    /** What documents have been held against since the filter was last looked at. */
-    private SortedMap<String, Long> inForce = Message.NO_TAGS;
+    private final RemotePeer remote;
 
-    FilterTags(Access access, RemotePeer partner) {
+    /** The tags as the remote peer knows them. */
+    private SortedMap<String, Long> announced = Message.NO_TAGS;
+
+    /** The tags of the filter that has applied since the last check for opened collections. */
+    private SortedMap<String, Long> applied;
+
+    FilterTags(Access access, RemotePeer remote) {
         this.access = access;
-        this.partner = partner;
-        inForce = tags();
+        this.remote = remote;
+        this.applied = current();
     }
 
-    /** What the partner brings back from the session before. */
+    /** Accepts the tags of a valid resume token. */
     void resume(SortedMap<String, Long> tags) {
-        told = tags.isEmpty() ? Message.NO_TAGS : new TreeMap<>(tags);
-        inForce = told;
+        announced = tags.isEmpty() ? Message.NO_TAGS : new TreeMap<>(tags);
+        applied = announced;
     }
 
-    /** Looks at the filter again: the collections of which something is sent now, and nothing was. */
-    SortedSet<String> opened() {
-        SortedMap<String, Long> now = tags();
-        SortedSet<String> opened = shut(inForce);
-        opened.addAll(shut(told));
-        opened.removeAll(shut(now));
-        inForce = now;
-        return opened;
+    /** Returns the collections that are in scope now, and were not at the last call or as far as the remote peer knows. */
+    List<String> takeOpenedCollections() {
+        SortedMap<String, Long> now = current();
+        SortedSet<String> opened = outOfScope(applied);
+        opened.addAll(outOfScope(announced));
+        opened.removeAll(outOfScope(now));
+        applied = now;
+        return List.copyOf(opened);
     }
 
-    private static SortedSet<String> shut(SortedMap<String, Long> tags) {
-        SortedSet<String> collections = new TreeSet<>(tags.keySet());
-        collections.removeIf(name -> tags.getOrDefault(name, 0L) != SHUT);
+    /** Returns the changed tags of the subscribed collections. The caller must send them, since they count as announced from now on. */
+    SortedMap<String, Long> takeChanges(Predicate<String> isSubscribed) {
+        SortedMap<String, Long> now = current();
+        SortedMap<String, Long> changes = new TreeMap<>();
+        for (String collection : differing(announced, now)) {
+            if (isSubscribed.test(collection)) {
+                changes.put(collection, tag(now, collection));
+            }
+        }
+        announced = ResumeToken.merged(announced, changes);
+        return changes;
+    }
+
+    /** The collections whose read rules differ from those that the earlier tags stand for. */
+    SortedSet<String> withOtherReadRules(SortedMap<String, Long> earlier) {
+        SortedMap<String, Long> now = current();
+        SortedSet<String> collections = differing(earlier, now);
+        collections.removeAll(outOfScope(now));
+        collections.removeAll(outOfScope(earlier));
         return collections;
     }
 
-    /** The collections of which the partner may read something else than when it was given these tags. */
-    SortedSet<String> ruledOtherwise(SortedMap<String, Long> then) {
-        SortedMap<String, Long> now = tags();
-        SortedSet<String> collections = new TreeSet<>(now.keySet());
-        collections.addAll(then.keySet());
-        collections.removeAll(shut(now));
-        collections.removeAll(shut(then));
-        collections.removeIf(name -> now.getOrDefault(name, 0L).equals(then.getOrDefault(name, 0L)));
-        return collections;
+    /** Whether these collections (null: all) still have the earlier tags. */
+    boolean areUnchanged(SortedMap<String, Long> earlier, @Nullable SortedSet<String> collections) {
+        return differing(earlier, current()).stream()
+                .noneMatch(changed -> collections == null || collections.contains(changed));
     }
 
-    /**
-     * Whether the filter of these collections is what it was.
-     *
-     * @param collections null: all
-     */
-    boolean areStill(SortedMap<String, Long> then, @Nullable SortedSet<String> collections) {
-        SortedMap<String, Long> now = tags();
-        SortedSet<String> names = new TreeSet<>(now.keySet());
-        names.addAll(then.keySet());
-        return names.stream()
-                .filter(name -> collections == null || collections.contains(name))
-                .allMatch(name -> now.getOrDefault(name, 0L).equals(then.getOrDefault(name, 0L)));
+    long tagOf(String collection) {
+        return tag(current(), collection);
     }
 
-    /** The tag that the collection has now. */
-    long now(String collection) {
-        return tags().getOrDefault(collection, 0L);
-    }
-
-    /** The tags as they are now. */
-    private SortedMap<String, Long> tags() {
-        SortedMap<String, Long> tags = new TreeMap<>(access.readRules(partner));
+    private SortedMap<String, Long> current() {
+        SortedMap<String, Long> tags = new TreeMap<>(access.readRules(remote));
         for (String collection : access.scopedCollections()) {
-            if (!access.isInScope(partner, collection)) {
-                tags.put(collection, SHUT);
+            if (!access.isInScope(remote, collection)) {
+                tags.put(collection, OUT_OF_SCOPE);
             }
         }
         return tags.isEmpty() ? Message.NO_TAGS : tags;
     }
 
-    /**
-     * What has to go with the next message; from then on the partner knows it.
-     *
-     * @param interest the collections that concern the partner
-     */
-    SortedMap<String, Long> tell(Predicate<String> interest) {
-        SortedMap<String, Long> now = tags();
-        SortedSet<String> collections = new TreeSet<>(now.keySet());
-        collections.addAll(told.keySet());
-        SortedMap<String, Long> changes = new TreeMap<>();
-        for (String collection : collections) {
-            long tag = now.getOrDefault(collection, 0L);
-            if (interest.test(collection) && tag != told.getOrDefault(collection, 0L)) {
-                changes.put(collection, tag);
-            }
-        }
-        told = ResumeToken.merged(told, changes);
-        return changes;
+    private static long tag(SortedMap<String, Long> tags, String collection) {
+        return tags.getOrDefault(collection, UNRESTRICTED);
+    }
+
+    private static SortedSet<String> differing(SortedMap<String, Long> earlier, SortedMap<String, Long> later) {
+        SortedSet<String> collections = new TreeSet<>(later.keySet());
+        collections.addAll(earlier.keySet());
+        collections.removeIf(collection -> tag(earlier, collection) == tag(later, collection));
+        return collections;
+    }
+
+    private static SortedSet<String> outOfScope(SortedMap<String, Long> tags) {
+        SortedSet<String> collections = new TreeSet<>(tags.keySet());
+        collections.removeIf(collection -> tag(tags, collection) != OUT_OF_SCOPE);
+        return collections;
     }
 }

@@ -1,110 +1,188 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.env.Timers;
+import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.reconcile.HashFilter;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.wire.Holding;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a supplier does not know after an absence: which of the documents that changed, and that no query of the partner selects now, did
- * match when the partner saw them last. Those have left a query unseen, and the partner would show the old version for ever. Only the partner
- * knows, so it is asked, some thousands of documents at a time, before the CUT that would claim that it has everything.
+ * The sender's half of the HELD exchange, which finds the documents that left a subscription while no {@link DepartureTracker} ran. The
+ * remote peer would show their old versions forever. A document is a <i>candidate</i> if it changed in that time and no subscription
+ * selects it now. Only the peer knows whether it holds a candidate, so it is asked before the lane's next CUT.
  *
- * <p>The partner answers with a filter of all it holds of the collection, which serves until that CUT, or lets itself be told the documents.
- * Names never cross the wire, only hashes that are keyed anew in each session. One question at a time. Loop only.
+ * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE, gets a LIST of the
+ * candidates, and returns its HITS. Only hashes cross the wire, keyed anew in each session. One request is pending at a time. Loop only.
  */
 final class HeldInquiry {
-    private final SessionContext session;
-    private final Timers timers;
-    private @Nullable Question open;
+    private enum Phase {
+        AWAITING_FILTER_OR_LIST_PLEASE,
+        AWAITING_HITS
+    }
 
-    /** One question under way. */
-    private static final class Question {
-        final SendLane lane;
-        final String collection;
-        final List<DocumentKey> documents;
-        boolean isListed;
+    /** A request about candidates of one collection. */
+    private static final class Request {
+        private final SendLane lane;
+        private final List<DocumentKey> documents;
+        private final String collection;
+        private Phase phase = Phase.AWAITING_FILTER_OR_LIST_PLEASE;
 
-        Question(SendLane lane, List<DocumentKey> documents) {
+        Request(SendLane lane, List<DocumentKey> documents) {
             this.lane = lane;
-            this.collection = documents.getFirst().collection();
             this.documents = documents;
+            this.collection = documents.getFirst().collection();
         }
     }
 
-    HeldInquiry(SessionContext session, Timers timers) {
-        this.session = session;
-        this.timers = timers;
+    private final SendContext context;
+    private @Nullable Request pending;
+
+    HeldInquiry(SendContext context) {
+        this.context = context;
     }
 
-    /** Whether a question is unanswered: no CUT until then. */
-    boolean isOpen() {
-        return open != null;
+    boolean isPending() {
+        return pending != null;
     }
 
-    /** Asks about suspects of a lane. Only between two units, and better late: the more at once the better. */
+    /** Asks about the lane's candidates of one collection. No CUT may be unanswered. */
     void ask(SendLane lane) {
-        Question question = new Question(lane, lane.suspects().take());
-        open = question;
-        session.send(new Message.Held(question.collection, new Holding.Ask(question.documents.size())));
-        timers.after(
-                SyncThreshold.REQUEST_TIMEOUT_MS.startTimer(),
-                () -> session.event(() -> {
-                    if (open == question) {
-                        SyncThreshold.REQUEST_TIMEOUT_MS.expired();
-                        session.fail(
-                                FaultCode.BUSY,
-                                "HELD was not answered within " + SyncThreshold.REQUEST_TIMEOUT_MS.value() + " ms");
-                    }
-                }));
+        if (pending != null) {
+            throw new AssertionError("a HELD request about " + pending.collection + " is still pending");
+        }
+        Request request = new Request(lane, lane.candidates().takeFirstCollection());
+        pending = request;
+        context.session().send(new Message.Held(request.collection, new Holding.Ask(request.documents.size())));
+        context.startRequestTimeout("HELD", () -> pending == request);
     }
 
-    /** The partner's answer: the documents that it may hold are owed to it. */
-    void on(Message.Held answer) {
-        Question question = open;
-        if (question == null || !question.collection.equals(answer.collection())) {
-            throw new ProtocolException("HELD of " + answer.collection() + ", which was not asked for");
+    /** Handles the response, and queues the candidates that the remote peer may hold. */
+    void on(Message.Held response) {
+        Request request = pending;
+        if (request == null || !request.collection.equals(response.collection())) {
+            throw new ProtocolException("HELD about " + response.collection() + " without a request");
         }
-        boolean isHits = answer.holding() instanceof Holding.Hits;
-        if (isHits != question.isListed) {
-            throw new ProtocolException("HELD that does not answer what was asked");
-        }
-        Suspects suspects = question.lane.suspects();
-        switch (answer.holding()) {
-            case Holding.Filter(HashFilter filter) -> {
-                open = null;
-                owe(question, suspects.heldOf(question.documents, filter));
-                owe(question, suspects.answered(question.collection, filter));
+        SendLane lane = request.lane;
+        Candidates candidates = lane.candidates();
+        switch (response.holding()) {
+            case Holding.Filter(HashFilter filter)
+            when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
+                pending = null;
+                enqueueHeld(lane, request.documents, filter);
+                enqueueHeld(lane, candidates.acceptFilter(request.collection, filter), filter);
             }
-            case Holding.Hits(List<Integer> places) -> {
-                open = null;
-                for (int place : places) {
-                    if (place >= question.documents.size()) {
-                        throw new ProtocolException("HELD with a hit at " + place);
+            case Holding.ListPlease please
+            when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
+                request.phase = Phase.AWAITING_HITS;
+                List<Long> hashes =
+                        request.documents.stream().map(candidates::hash).toList();
+                context.session().send(new Message.Held(request.collection, new Holding.Listing(hashes)));
+            }
+            case Holding.Hits(List<Integer> indexes)
+            when request.phase == Phase.AWAITING_HITS -> {
+                pending = null;
+                for (int index : indexes) {
+                    if (index >= request.documents.size()) {
+                        throw new ProtocolException(
+                                "HELD with a hit at " + index + " in a list of " + request.documents.size());
                     }
-                    question.lane.cursor().owed(question.documents.get(place));
+                    lane.enqueueStale(request.documents.get(index));
                 }
             }
-            case Holding.ListPlease please -> {
-                question.isListed = true;
-                List<Long> hashes = new ArrayList<>();
-                question.documents.forEach(key -> hashes.add(suspects.hash(key)));
-                session.send(new Message.Held(question.collection, new Holding.Listing(hashes)));
-            }
-            case Holding.Ask ask -> throw new AssertionError(ask);
-            case Holding.Listing listing -> throw new AssertionError(listing);
+            default -> throw new ProtocolException("HELD about " + request.collection + " out of turn");
         }
     }
 
-    private static void owe(Question question, List<DocumentKey> held) {
-        held.forEach(question.lane.cursor()::owed);
+    private static void enqueueHeld(SendLane lane, List<DocumentKey> documents, HashFilter filter) {
+        for (DocumentKey key : documents) {
+            if (filter.mayContain(lane.candidates().hash(key))) {
+                lane.enqueueStale(key);
+            }
+        }
+    }
+
+    /** The candidates of one lane that were not asked about yet, and the filters that the remote peer has sent since the last CUT. */
+    static final class Candidates {
+        private final SendContext context;
+        private SortedMap<String, TreeSet<DocumentKey>> byCollection = Collections.emptySortedMap();
+        private int size;
+        private Map<String, HashFilter> filters = Collections.emptyMap();
+
+        /** Allocated on demand, since most sessions have no candidates. */
+        private @Nullable ItemHash hasher;
+
+        Candidates(SendContext context) {
+            this.context = context;
+        }
+
+        /** Keeps the candidate for the next request, unless a filter decides it. Returns true if the filter says that it may be held. */
+        boolean add(DocumentKey key) {
+            if (context.isAblated(Ablation.Switch.NOHELD) || !context.mayShare(key)) {
+                return false;
+            }
+            HashFilter filter = filters.get(key.collection());
+            if (filter != null) {
+                return filter.mayContain(hash(key));
+            }
+            if (byCollection.isEmpty()) {
+                byCollection = new TreeMap<>();
+            }
+            if (byCollection
+                    .computeIfAbsent(key.collection(), name -> new TreeSet<>())
+                    .add(key)) {
+                size++;
+            }
+            return false;
+        }
+
+        boolean isEmpty() {
+            return size == 0;
+        }
+
+        /** Whether there are as many as one request can name. The lane's scan pauses until they are asked about. */
+        boolean isFull() {
+            return SyncThreshold.HELD_CANDIDATES.isReachedBy(size);
+        }
+
+        /** Drops the filters. From a CUT on, all departures are tracked. */
+        void onCut() {
+            filters = Collections.emptyMap();
+        }
+
+        private List<DocumentKey> takeFirstCollection() {
+            return take(byCollection.firstKey());
+        }
+
+        /** Keeps the filter for later candidates. Removes and returns those that were added since the request. */
+        private List<DocumentKey> acceptFilter(String collection, HashFilter filter) {
+            if (filters.isEmpty()) {
+                filters = new TreeMap<>();
+            }
+            filters.put(collection, filter);
+            return byCollection.containsKey(collection) ? take(collection) : List.of();
+        }
+
+        private List<DocumentKey> take(String collection) {
+            List<DocumentKey> taken = List.copyOf(byCollection.remove(collection));
+            size -= taken.size();
+            return taken;
+        }
+
+        private long hash(DocumentKey key) {
+            if (hasher == null) {
+                hasher = context.key().hash();
+            }
+            return hasher.hash(key);
+        }
     }
 }

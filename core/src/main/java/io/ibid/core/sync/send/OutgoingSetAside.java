@@ -1,12 +1,13 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.SetAsideList;
 import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SetAsideLedger;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
  * The sender's half of setting documents aside during one session. A document is set aside when the remote peer refuses it or when it
  * cannot be sent. It is cleared when a unit that carried it is acknowledged without a refusal.
  *
- * <p>When the list may be incomplete, because it overflowed or a REFUSED was lost, the next session refuses the resume token. The
+ * <p>When the list may be incomplete, because it overflowed or a REFUSED was lost, the next session rejects the resume token. The
  * reconciliation that follows sends all that the remote peer lacks, so each refusal is reported again. Loop only.
  */
 final class OutgoingSetAside {
@@ -32,13 +33,15 @@ final class OutgoingSetAside {
 
     private final SyncHost host;
     private final SessionContext session;
-    private final RemotePeer partner;
-    private final SetAsideLedger ledger;
+    private final RemotePeer remote;
+    private final PeerProgress progress;
+    private final Runnable onSaved;
 
     /** Listed documents that are in flight again, each with its lane. */
     private final SortedMap<DocumentKey, Integer> inFlight = new TreeMap<>();
 
-    private final List<DocumentKey> passedOver = new ArrayList<>();
+    /** Listed documents that a timer is about to clear. */
+    private final List<DocumentKey> toClear = new ArrayList<>();
 
     /** The list as the remote peer knows it. */
     private SetAsideList announced = SetAsideList.EMPTY;
@@ -49,15 +52,20 @@ final class OutgoingSetAside {
     /** Whether this session's reconciliation will have found all unlisted documents when it ends. */
     private boolean isFindingUnlisted;
 
-    OutgoingSetAside(SyncHost host, SessionContext session, RemotePeer partner) {
+    /** How many unsendable documents are listed in memory but not yet on disk. */
+    private int unsavedDocuments;
+
+    /** @param onSaved called whenever {@link #isSaving} may have become false */
+    OutgoingSetAside(SyncHost host, SessionContext session, RemotePeer remote, Runnable onSaved) {
         this.host = host;
         this.session = session;
-        this.partner = partner;
-        this.ledger = host.setAside(partner);
+        this.remote = remote;
+        this.onSaved = onSaved;
+        this.progress = host.progress(remote);
     }
 
     private SetAsideList list() {
-        return ledger.current().outgoing();
+        return progress.setAside().outgoing();
     }
 
     boolean isListed(DocumentKey key) {
@@ -65,31 +73,31 @@ final class OutgoingSetAside {
     }
 
     private void update(SetAsideList list) {
-        ledger.update(ledger.current().withOutgoing(list));
+        progress.setSetAside(progress.setAside().withOutgoing(list));
     }
 
     // ---- the start of a session
 
-    void stated(long report) {
+    void setStatedReport(long report) {
         statedReport = report;
     }
 
-    /** Handles RESUME. Returns whether the resume token must be refused. */
-    boolean resume() {
-        if (statedReport != 0 && statedReport != ledger.current().heardReport()) {
-            update(list().withUnlisted(ledger.acknowledged()));
+    /** Returns whether the list may be incomplete, so that the resume token must be rejected. */
+    boolean onResume() {
+        if (statedReport != 0 && statedReport != progress.setAside().heardReport()) {
+            update(list().withUnlisted(progress.acknowledged()));
         }
-        ledger.update(ledger.current().withHeardReport(statedReport));
+        progress.setSetAside(progress.setAside().withHeardReport(statedReport));
         isFindingUnlisted = list().hasUnlisted();
         return isFindingUnlisted;
     }
 
-    /** Clears the documents of collections that the remote peer wants no more, and returns the others for a retry. */
-    List<DocumentKey> retries(Predicate<String> isWanted) {
+    /** Clears the documents of collections that the remote peer no longer subscribes to, and returns the others for a retry. */
+    List<DocumentKey> startRetries(Predicate<String> isSubscribed) {
         update(list().without(list().documents().keySet().stream()
-                .filter(key -> !isWanted.test(key.collection()))
+                .filter(key -> !isSubscribed.test(key.collection()))
                 .toList()));
-        announce();
+        announceChanges();
         return List.copyOf(list().documents().keySet());
     }
 
@@ -117,80 +125,90 @@ final class OutgoingSetAside {
             }
         }
         add(entries, refused.isTruncated());
-        ledger.update(ledger.current().withHeardReport(refused.report()));
-        ledger.refusedAsMisdated(refused.documents().stream()
-                .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
-                .toList());
+        progress.setSetAside(progress.setAside().withHeardReport(refused.report()));
+        host.misdated()
+                .onRefused(refused.documents().stream()
+                        .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
+                        .toList());
         return changed;
     }
 
-    /** The record cannot be sent. The remote peer will never tell us, so the note is written at once. */
-    void unsendable(Record record, SetAsideReason reason) {
+    /** Lists a document that exceeds the limits of the wire. The remote peer will never report it, so the list is saved at once. */
+    void addUnsendable(Record record, SetAsideReason reason) {
         add(Collections.singletonMap(record.key(), entry(reason, record)), false);
-        ledger.save();
+        progress.save();
+        unsavedDocuments++;
+        host.writer().submit(head -> Change.NOTHING, afterSave -> {
+            unsavedDocuments--;
+            onSaved.run();
+        });
+    }
+
+    /** Whether a crash would lose the record that a document was left out. No CHUNK or CUT may lead the remote peer past it until then. */
+    boolean isSaving() {
+        return unsavedDocuments > 0;
     }
 
     private SetAsideList.Entry entry(SetAsideReason reason, Record record) {
-        return new SetAsideList.Entry(reason, Math.min(ledger.acknowledged(), record.commit() - 1));
+        return new SetAsideList.Entry(reason, Math.min(progress.acknowledged(), record.commit() - 1));
     }
 
-    private void add(Map<DocumentKey, SetAsideList.Entry> entries, boolean areThereMore) {
+    private void add(Map<DocumentKey, SetAsideList.Entry> entries, boolean isTruncated) {
         entries.keySet().forEach(key -> inFlight.remove(key));
         SetAsideList list = list().with(entries);
-        if (areThereMore) {
-            // A unit of a backfill may have carried documents of any commit, and the truncated report does not name
-            // them.
-            list = list.withUnlisted(Math.min(ledger.acknowledged(), list.leastMark()));
+        if (isTruncated) {
+            // A backfill may have carried documents of any commit, and the truncated report does not name them.
+            list = list.withUnlisted(Math.min(progress.acknowledged(), list.leastMark()));
             inFlight.clear();
         }
-        isFindingUnlisted &= !areThereMore && list.documents().keySet().containsAll(entries.keySet());
+        isFindingUnlisted &= !isTruncated && list.documents().keySet().containsAll(entries.keySet());
         update(list);
-        announce();
+        announceChanges();
     }
 
     // ---- clearing
 
-    /** An entry of the document was written to a lane. */
-    void sent(DocumentKey key, int lane) {
+    /** Called for every entry that is written to a lane. */
+    void onSent(DocumentKey key, int lane) {
         if (list().contains(key)) {
             inFlight.put(key, lane);
         }
     }
 
-    /** The document was evicted here, and may be retained. */
-    void missing(DocumentKey key) {
+    /** Clears a document that was evicted here, unless its retained copy is still to be delivered. */
+    void clearIfGone(DocumentKey key) {
         if (list().contains(key)) {
             try (Published now = host.published()) {
                 if (list().isGone(key, now)) {
-                    passedOver(key);
+                    clearSoon(key);
                 }
             }
         }
     }
 
-    /** The document is gone here, or the remote peer may not have it. */
-    void passedOver(DocumentKey key) {
+    /** Clears a document that will not be sent: it is gone here, or the remote peer may not receive it. */
+    void clearSoon(DocumentKey key) {
         if (list().contains(key)) {
-            // Each update copies the list, so those of one run are cleared together.
-            if (passedOver.isEmpty()) {
-                host.env().timers().after(0, () -> session.event(this::clearPassedOver));
+            // Each update copies the list, so the documents of one step are cleared together.
+            if (toClear.isEmpty()) {
+                host.env().timers().after(0, () -> session.event(this::clearNow));
             }
-            passedOver.add(key);
+            toClear.add(key);
         }
     }
 
-    private void clearPassedOver() {
-        update(list().without(passedOver));
-        passedOver.clear();
-        announce();
+    private void clearNow() {
+        update(list().without(toClear));
+        toClear.clear();
+        announceChanges();
     }
 
-    void cut(int lane) {
+    void onCut(int lane) {
         inFlight.replaceAll((key, itsLane) -> itsLane == lane ? CLOSED : itsLane);
     }
 
-    /** @param isCaughtUp whether the remote peer has completed all its queries */
-    void acknowledged(boolean isCaughtUp) {
+    /** @param isCaughtUp whether the remote peer has completed all its subscriptions */
+    void onAck(boolean isCaughtUp) {
         if (!inFlight.isEmpty()) {
             List<DocumentKey> accepted = inFlight.keySet().stream()
                     .filter(key -> Integer.valueOf(CLOSED).equals(inFlight.get(key)))
@@ -202,11 +220,11 @@ final class OutgoingSetAside {
             isFindingUnlisted = false;
             update(list().withoutUnlisted());
         }
-        announce();
+        announceChanges();
     }
 
-    /** Tells the remote peer how the list has changed, and starts a new session once there is room for unlisted documents. */
-    void announce() {
+    /** Sends the changes of the list in SET_ASIDE, and starts a new session once there is room for unlisted documents. */
+    void announceChanges() {
         SetAsideList before = announced;
         SetAsideList now = list();
         if (now.equals(before)) {
@@ -216,7 +234,7 @@ final class OutgoingSetAside {
         List<DocumentKey> cleared = before.documents().keySet().stream()
                 .filter(key -> !now.contains(key))
                 .toList();
-        if (partner.reportsRefusals()) {
+        if (remote.reportsRefusals()) {
             send(new Message.SetAside(null, cleared));
             for (SetAsideReason reason : SetAsideReason.values()) {
                 send(new Message.SetAside(reason, addedFor(reason, before, now)));

@@ -3,35 +3,34 @@ package io.ibid.core.sync.send;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * How much of backfills may wait on a link: what it sends in some ten milliseconds, so that a change that just happened never waits longer behind
- * them. Loop only.
+ * Paces backfills. They may queue only as many bytes as the link sends in some ten milliseconds, so that a live change never waits longer
+ * behind them. The limit doubles when the queue drains fast, and halves when it drains slowly. Loop only.
  */
 final class Pacer {
-    private static final long BYTES_MIN = 16 << 10;
+    private static final long MIN_LIMIT_BYTES = 16 << 10;
 
-    private final long bytesMax;
-    private long bytes = 64 << 10;
-    private long filledAtMs;
+    private final long maxLimitBytes;
+    private long limitBytes = 64 << 10;
+    private long lastEmptyAtMs;
 
-    Pacer(long bytesMax) {
-        this.bytesMax = bytesMax;
+    Pacer(long maxLimitBytes) {
+        this.maxLimitBytes = maxLimitBytes;
     }
 
-    /** Whether more may be queued behind what waits already. */
+    /** Whether a backfill may add to the link's queue. */
     boolean hasRoom(long queuedBytes, long nowMs) {
         if (queuedBytes == 0) {
-            filledAtMs = nowMs;
+            lastEmptyAtMs = nowMs;
         }
-        return queuedBytes < bytes;
+        return queuedBytes < limitBytes;
     }
 
-    /** Nothing waits any more. */
-    void drained(long nowMs) {
-        long tookMs = nowMs - filledAtMs;
+    void onDrained(long nowMs) {
+        long tookMs = nowMs - lastEmptyAtMs;
         if (!SyncThreshold.LINK_FAST_DRAIN_MS.isExceededBy(tookMs)) {
-            bytes = Math.min(2 * bytes, bytesMax);
+            limitBytes = Math.min(2 * limitBytes, maxLimitBytes);
         } else if (SyncThreshold.LINK_SLOW_DRAIN_MS.isReachedBy(tookMs)) {
-            bytes = Math.max(bytes / 2, BYTES_MIN);
+            limitBytes = Math.max(limitBytes / 2, MIN_LIMIT_BYTES);
         }
     }
 }

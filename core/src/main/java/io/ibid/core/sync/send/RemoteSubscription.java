@@ -1,66 +1,195 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.reconcile.Fingerprint;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.CheckedPhase;
+import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
-/** One query of a partner, and up to which commit the partner has what it selects. Loop only. */
+/**
+ * One subscription of the remote peer, and how far its backfill has come. Every subscription ends up LIVE, by one of these paths:
+ *
+ * <pre>
+ * covered by the resume token:     NEW, RESUMED, LIVE
+ * parked, or backfill interrupted: NEW, BACKFILLING, LIVE
+ * no known position:               NEW, RECONCILING, RECONCILED or BACKFILLING, LIVE
+ * our store is empty:              NEW, UNRECONCILED, LIVE
+ * </pre>
+ *
+ * <p>A LIVE or RESUMED subscription keeps its phase while a reopened collection is sent again, which {@link LaneSubscriptions} tracks, and
+ * during anti-entropy. Loop only, except {@link #query} and {@link #selects}.
+ */
 final class RemoteSubscription {
-    final long id;
-    /** Null: everything. */
-    final @Nullable SubscriptionQuery query;
+    enum Phase implements CheckedPhase<Phase> {
+        /** On no lane yet. */
+        NEW,
+        /** Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT. */
+        UNRECONCILED,
+        /** Waits for {@link SendReconciliation}. The scan ignores the subscription, and its lane gets no CUT and reports no checkpoint. */
+        RECONCILING,
+        /** Is sent the differences that the reconciliation found, and the changes since. All later departures were tracked. */
+        RECONCILED,
+        /** Is sent all changes after {@link #since}. Documents may have left it untracked. */
+        BACKFILLING,
+        /** Complete up to the resume token. Documents may have left it between the sessions. */
+        RESUMED,
+        /** Complete up to the last CUT. All later departures were tracked. */
+        LIVE;
 
-    long since;
-    long originsFrom;
-    boolean isComplete;
-    /** All that happened since the last CUT is known in both images. */
-    boolean isCurrent;
-    /** The partner was told that it begins from nothing, and has not said yet what it has. */
-    boolean isReconciling;
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case NEW -> next == UNRECONCILED || next == RECONCILING || next == BACKFILLING || next == RESUMED;
+                case UNRECONCILED -> next == RECONCILING || next == LIVE;
+                case RECONCILING -> next == RECONCILED || next == BACKFILLING;
+                case RECONCILED, BACKFILLING, RESUMED -> next == LIVE;
+                case LIVE -> false;
+            };
+        }
+    }
 
-    boolean wasReconciled;
-    /** What the partner has of it, said while another query was looked up. */
-    @Nullable
-    Fingerprint opened;
-    /** When it may be compared again while it is complete. */
-    long comparableFromMs = Long.MIN_VALUE;
+    private final RemotePeer remote;
+    private final long id;
+    private final @Nullable SubscriptionQuery query;
+    private Phase phase = Phase.NEW;
 
-    /**
-     * @param since the commit of ours up to which the partner has what the query selects, 0 for nothing
-     * @param originsFrom what the partner itself brought after this commit it has for certain; of what it brought before, it may have
-     *     evicted something without telling
-     */
-    RemoteSubscription(long id, @Nullable SubscriptionQuery query, long since, long originsFrom) {
+    /** Our commit up to which the remote peer has what the query selects, counting the unit in flight; 0 if it has nothing. */
+    private long since;
+
+    /** The remote peer still has the versions that it sent us after this commit. It may have evicted earlier ones without a report. */
+    private long originTrustedAfter;
+
+    private long nextAntiEntropyMs = Long.MIN_VALUE;
+
+    /** @param query null for all user collections */
+    RemoteSubscription(RemotePeer remote, long id, @Nullable SubscriptionQuery query, long since, long head) {
+        this.remote = remote;
         this.id = id;
         this.query = query;
         this.since = since;
-        this.originsFrom = originsFrom;
+        this.originTrustedAfter = head;
+    }
+
+    private void transitionTo(Phase next) {
+        phase = phase.transitionTo(next, this);
+    }
+
+    // ---- transitions
+
+    /** Accepts the commit of the resume token. */
+    void resumeAt(long commit) {
+        transitionTo(Phase.RESUMED);
+        since = commit;
+        originTrustedAfter = commit;
+    }
+
+    /** Discards the parked position, because the resume token was rejected. */
+    void reset(long head) {
+        if (phase != Phase.NEW) {
+            throw new AssertionError(this + " cannot be reset");
+        }
+        since = 0;
+        originTrustedAfter = head;
+    }
+
+    /** Starts the backfill when the lane opens, unless it has started before. Returns whether it starts with a reconciliation. */
+    boolean startBackfill(long head) {
+        if (phase != Phase.NEW && phase != Phase.UNRECONCILED) {
+            return false;
+        }
+        if (since > 0) {
+            transitionTo(Phase.BACKFILLING);
+        } else if (head > 0) {
+            transitionTo(Phase.RECONCILING);
+        } else if (phase == Phase.NEW) {
+            transitionTo(Phase.UNRECONCILED);
+        }
+        return isReconciling();
+    }
+
+    /** Continues an interrupted backfill, which needs no reconciliation. */
+    void resumeBackfill() {
+        transitionTo(Phase.BACKFILLING);
+    }
+
+    /** @param commit the remote peer has, or is queued to get, all that the query selected at this commit; 0 if it has nothing */
+    void finishReconciliation(long commit) {
+        transitionTo(commit > 0 ? Phase.RECONCILED : Phase.BACKFILLING);
+        since = commit;
+    }
+
+    void onCut(long commit) {
+        if (phase != Phase.LIVE) {
+            transitionTo(Phase.LIVE);
+        }
+        since = commit;
+    }
+
+    /** Without a resume token, it is unknown whether the remote peer still has what it sent us before this session. */
+    void distrustOriginUpTo(long head) {
+        if (!isComplete()) {
+            originTrustedAfter = head;
+        }
+    }
+
+    /** Returns whether the pause after the last anti-entropy request is over, and starts the next pause in either case. */
+    boolean admitAntiEntropy(long nowMs) {
+        boolean isAdmitted = SyncThreshold.ANTI_ENTROPY_PAUSE_MS.observe(nowMs >= nextAntiEntropyMs);
+        nextAntiEntropyMs = nowMs + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value();
+        return isAdmitted;
+    }
+
+    // ---- state
+
+    long id() {
+        return id;
+    }
+
+    /** Null for all user collections. */
+    @Nullable
+    SubscriptionQuery query() {
+        return query;
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    boolean isReconciling() {
+        return phase == Phase.RECONCILING;
+    }
+
+    boolean isComplete() {
+        return phase == Phase.RESUMED || phase == Phase.LIVE;
+    }
+
+    /** The commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the subscription. */
+    long since() {
+        return isReconciling() ? Long.MAX_VALUE : since;
+    }
+
+    /** A document that changed after this commit may have left the subscription untracked; {@link Long#MAX_VALUE} if none can have. */
+    long departuresUnknownAfter() {
+        return phase == Phase.RECONCILED || phase == Phase.LIVE ? Long.MAX_VALUE : since();
+    }
+
+    long originTrustedAfter() {
+        return originTrustedAfter;
     }
 
     boolean isUnfiltered() {
         return query == null || query.isUnfiltered();
     }
 
-    /** The partner's token is good for it. */
-    void resume(long commit) {
-        since = commit;
-        originsFrom = commit;
-        isComplete = true;
+    /** Whether the query selects this document of its collection. */
+    boolean selects(Record record) {
+        return query == null || Selection.selects(query, record);
     }
 
-    /** The partner has nothing of it that is known here. */
-    void restart(long head) {
-        since = 0;
-        originsFrom = head;
-        isComplete = false;
-        isCurrent = false;
-        wasReconciled = false;
-    }
-
-    /** From now on the partner has, or will have with the unit under way, everything up to the commit. */
-    void caughtUp(long commit) {
-        since = commit;
-        isComplete = true;
-        isCurrent = true;
+    @Override
+    public String toString() {
+        return "subscription " + id + " of " + remote.peerKey() + " " + phase + " since=" + since;
     }
 }

@@ -14,81 +14,88 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Documents of which the partner has shown an older version than ours, whatever it subscribes to: a copy that came back from an eviction, from a
- * forgotten deletion, from somebody who was away. The store keeps them until the partner has acknowledged them, because its resume token may have
- * passed them already, and then nothing else would tell that it is behind.
+ * Tracks repairs: documents of which the remote peer has sent us an outdated version, for example after an eviction, a purged deletion or
+ * a long absence. They are sent back whatever the peer subscribes to. The store keeps each repair until the peer has acknowledged it,
+ * because the peer's resume token may have passed the document already, and no scan would find it.
  *
- * <p>There may be any number of them. Here is a part that fits into memory; the next one is loaded when the partner has all of it. Loop only.
+ * <p>There may be any number of repairs. One batch is in memory, and the next is loaded when the peer has acknowledged it. Loop only.
  */
 final class RepairQueue {
-
     private final Writer writer;
-    private final StoreId partner;
-    private Set<DocumentKey> waiting = Collections.emptySet();
-    private List<DocumentKey> sent = List.of();
-    private List<DocumentKey> closing = List.of();
-    /** Whether the store may have some that are not here. */
-    private boolean mayHaveMore;
+    private final StoreId remote;
 
-    RepairQueue(Writer writer, StoreId partner) {
+    // A repair moves from unsent to sent, at the CUT on to closed, and at the ACK out of the store.
+    private Set<DocumentKey> unsent = Collections.emptySet();
+    private List<DocumentKey> sent = List.of();
+    private List<DocumentKey> closed = List.of();
+
+    /** Whether the batch has been full, so that the store may hold more repairs. */
+    private boolean hasOverflowed;
+
+    RepairQueue(Writer writer, StoreId remote) {
         this.writer = writer;
-        this.partner = partner;
+        this.remote = remote;
     }
 
-    /** Reads the next ones from the store. As holder of the turn: no published state shows what was noted since the last commit. */
+    /** Reads the next batch from the store. Takes the write lock, since no snapshot shows the repairs recorded since the last commit. */
     void load(Consumer<List<DocumentKey>> then) {
-        List<DocumentKey> found = new ArrayList<>();
+        List<DocumentKey> batch = new ArrayList<>();
         writer.submit(
                 head -> {
-                    found.addAll(head.owed(partner, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
+                    batch.addAll(head.owed(remote, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
                     return Change.NOTHING;
                 },
-                ignored -> then.accept(found));
+                ignored -> then.accept(batch));
     }
 
-    /** Takes the document, unless so many wait that it has to come from the store later. */
+    /** Adds the document to the batch. Returns false if the batch is full, in which case a later batch loads the document. */
     boolean add(DocumentKey key) {
-        if (StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(waiting.size())) {
-            return waiting.contains(key);
+        if (StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(unsent.size())) {
+            return unsent.contains(key);
         }
-        waiting = waiting.isEmpty() ? new TreeSet<>() : waiting;
-        waiting.add(key);
-        mayHaveMore |= StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(waiting.size());
+        if (unsent.isEmpty()) {
+            unsent = new TreeSet<>();
+        }
+        unsent.add(key);
+        hasOverflowed |= StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(unsent.size());
         return true;
     }
 
-    /** The document was sent in the unit under way, or cannot be sent. Gives whether it waited. */
-    boolean dealtWith(DocumentKey key) {
-        boolean waited = !waiting.isEmpty() && waiting.remove(key);
-        if (waited) {
-            sent = sent.isEmpty() ? new ArrayList<>() : sent;
-            sent.add(key);
+    /** Records that the live lane has sent the document, or cannot send it. Returns whether it was an unsent repair. */
+    boolean markSent(DocumentKey key) {
+        if (unsent.isEmpty() || !unsent.remove(key)) {
+            return false;
         }
-        return waited;
+        if (sent.isEmpty()) {
+            sent = new ArrayList<>();
+        }
+        sent.add(key);
+        return true;
     }
 
-    /** Whether the next part waits for the answer to a CUT that nothing else may cause. */
-    boolean needsAnswer() {
-        return mayHaveMore && waiting.isEmpty() && !sent.isEmpty();
+    /** Whether the next batch waits for an ACK. That takes a CUT, even if no document of this batch could be sent. */
+    boolean isWaitingForAck() {
+        return hasOverflowed && unsent.isEmpty() && !sent.isEmpty();
     }
 
-    /** The unit was closed. */
-    void cut() {
-        closing = closing.isEmpty()
+    void onCut() {
+        closed = closed.isEmpty()
                 ? sent
-                : Stream.concat(closing.stream(), sent.stream()).toList();
+                : Stream.concat(closed.stream(), sent.stream()).toList();
         sent = List.of();
     }
 
-    /** The partner has what was closed. Gives whether it is time to load the next part. */
-    boolean acknowledged() {
-        List<DocumentKey> settled = closing;
-        closing = List.of();
-        if (!settled.isEmpty()) {
-            writer.submit(head -> head.settle(partner, settled), ignored -> {});
+    /** Removes the acknowledged repairs from the store. Returns whether the next batch must be loaded now. */
+    boolean onAck() {
+        List<DocumentKey> acknowledged = closed;
+        closed = List.of();
+        if (!acknowledged.isEmpty()) {
+            writer.submit(head -> head.settle(remote, acknowledged), ignored -> {});
         }
-        boolean isUsedUp = mayHaveMore && waiting.isEmpty() && sent.isEmpty();
-        mayHaveMore &= !isUsedUp;
-        return isUsedUp;
+        if (hasOverflowed && unsent.isEmpty() && sent.isEmpty()) {
+            hasOverflowed = false;
+            return true;
+        }
+        return false;
     }
 }

@@ -6,55 +6,54 @@ import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a partner may go on where its resume token says. Stateless. */
+/**
+ * Validates the positions from which a remote peer asks to resume: a resume token, the checkpoint of an interrupted backfill, or the
+ * position of a parked subscription. A position is valid if its commit belongs to our history, no tombstone after it was purged, and our
+ * filter has not changed. Stateless.
+ */
 final class Resumption {
 
     private Resumption() {}
 
-    /**
-     * Why not, or not for some collections; null when it may, or has no token.
-     *
-     * @param queries what it wants
-     */
-    static Message.@Nullable Reset refusal(
+    /** Returns the RESET that rejects the token, for all collections or for some. Returns null if the token is valid or there is none. */
+    static Message.@Nullable Reset checkToken(
             Message.Resume resume,
-            List<RemoteSubscription> queries,
+            List<RemoteSubscription> subscriptions,
             FilterTags tags,
-            Published published,
+            Published snapshot,
             Ablation ablation) {
         if (resume.commit() == 0) {
             return null;
         }
-        Message.Reset.Reason reason = refusal(resume, published, ablation);
+        Message.Reset.Reason reason = checkHistory(resume, snapshot, ablation);
         if (reason != null) {
             return new Message.Reset(reason, List.of());
         }
-        SortedSet<String> collections = collections(queries);
-        SortedSet<String> refused = tags.ruledOtherwise(resume.tags());
-        // The partner may lack tombstones that are gone.
-        List<String> reaped = ablation.has(Ablation.Switch.OLDTOKEN)
-                ? List.of()
-                : published.reapedSince(resume.commit(), collections);
-        refused.addAll(reaped);
-        if (refused.isEmpty()) {
+        SortedSet<String> collections = collectionsOf(subscriptions);
+        SortedSet<String> rejected = tags.withOtherReadRules(resume.tags());
+        List<String> purged =
+                ablation.has(Ablation.Switch.OLDTOKEN) ? List.of() : snapshot.reapedSince(resume.commit(), collections);
+        rejected.addAll(purged);
+        if (rejected.isEmpty()) {
             return null;
         }
         return new Message.Reset(
-                reaped.isEmpty() ? Message.Reset.Reason.FILTER : Message.Reset.Reason.REAPED,
-                collections == null ? List.of() : List.copyOf(refused));
+                purged.isEmpty() ? Message.Reset.Reason.FILTER : Message.Reset.Reason.REAPED,
+                collections == null ? List.of() : List.copyOf(rejected));
     }
 
-    private static Message.Reset.@Nullable Reason refusal(
-            Message.Resume resume, Published published, Ablation ablation) {
-        if (!resume.storeId().equals(published.storeId())) {
+    private static Message.Reset.@Nullable Reason checkHistory(
+            Message.Resume resume, Published snapshot, Ablation ablation) {
+        if (!resume.storeId().equals(snapshot.storeId())) {
             return Message.Reset.Reason.STORE;
         }
-        if (resume.commit() > published.commitId()) {
+        if (resume.commit() > snapshot.commitId()) {
             return Message.Reset.Reason.AHEAD;
         }
-        OptionalInt chain = published.chainTail(resume.commit());
+        OptionalInt chain = snapshot.chainTail(resume.commit());
         if (chain.isEmpty()) {
             return Message.Reset.Reason.OLD;
         }
@@ -63,34 +62,44 @@ final class Resumption {
                 : Message.Reset.Reason.CHAIN;
     }
 
-    /**
-     * Whether a download that broke off may go on where it was.
-     *
-     * @param queries those that it is for
-     */
-    static boolean mayCarryOn(
-            Message.Unfinished download,
-            List<RemoteSubscription> queries,
-            FilterTags tags,
-            Published published,
-            Ablation ablation) {
-        Message.Milestone reached = download.reached();
-        SortedSet<String> collections = collections(queries);
-        return !queries.isEmpty()
-                && reached.commit() <= reached.readAt()
-                && RemoteSubscriptions.isOurs(published, reached.readAt(), reached.chain())
-                && published.reapedSince(reached.readAt(), collections).isEmpty()
-                && (ablation.has(Ablation.Switch.TAGCUT) || tags.areStill(download.tags(), collections));
-    }
-
-    private static @Nullable SortedSet<String> collections(List<RemoteSubscription> queries) {
-        LaneSubscriptions interest = new LaneSubscriptions();
-        interest.addAll(queries);
-        return interest.collections();
-    }
-
-    /** Whether the partner has seen a history of this store that the store does not have: it was restored, or copied. */
+    /** Whether the remote peer has seen commits that this store does not have, which means that the store was restored or copied. */
     static boolean provesRestore(Message.Reset.Reason reason) {
         return reason == Message.Reset.Reason.CHAIN || reason == Message.Reset.Reason.AHEAD;
+    }
+
+    /** Whether the interrupted backfill of these subscriptions may continue from its checkpoint. */
+    static boolean mayResumeBackfill(
+            Message.Unfinished backfill,
+            List<RemoteSubscription> subscriptions,
+            FilterTags tags,
+            Published snapshot,
+            Ablation ablation) {
+        Message.Milestone checkpoint = backfill.reached();
+        SortedSet<String> collections = collectionsOf(subscriptions);
+        return !subscriptions.isEmpty()
+                && checkpoint.commit() <= checkpoint.readAt()
+                && isIntactAfter(checkpoint.readAt(), checkpoint.chain(), collections, snapshot)
+                && (ablation.has(Ablation.Switch.TAGCUT) || tags.areUnchanged(backfill.tags(), collections));
+    }
+
+    /** Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled. */
+    static boolean mayResumeParked(Message.Place parked, String collection, FilterTags tags, Published snapshot) {
+        return parked.commit() != 0
+                && isIntactAfter(parked.commit(), parked.chain(), new TreeSet<>(List.of(collection)), snapshot)
+                && parked.tag() == tags.tagOf(collection);
+    }
+
+    /** Whether the commit belongs to our history, and the collections (null: all) still have every tombstone written after it. */
+    private static boolean isIntactAfter(
+            long commit, int chain, @Nullable SortedSet<String> collections, Published snapshot) {
+        return commit <= snapshot.commitId()
+                && snapshot.chainTail(commit).equals(OptionalInt.of(chain))
+                && snapshot.reapedSince(commit, collections).isEmpty();
+    }
+
+    private static @Nullable SortedSet<String> collectionsOf(List<RemoteSubscription> subscriptions) {
+        LaneSubscriptions index = new LaneSubscriptions();
+        index.addAll(subscriptions);
+        return index.collections();
     }
 }

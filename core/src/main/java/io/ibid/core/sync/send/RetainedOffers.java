@@ -8,8 +8,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
@@ -25,27 +24,25 @@ import org.slf4j.Logger;
  * Offers the {@link RetainedDocuments} to one remote peer, on the live lane, and finds out which of them it has. Every CUT waits until all
  * that are retained in its snapshot were offered, so no acknowledgement passes an evicted change unseen.
  *
- * <p>A server takes everything: it is sent the copies, and its ACK confirms them. Any other peer also acknowledges documents that it drops
- * as unwanted, so only a digest confirms: the peer acknowledges a digest if it has that version, and otherwise says in NEED what it has. It
+ * <p>A server accepts everything: it is sent the copies, and its ACK confirms them. Any other peer also acknowledges documents that it drops
+ * as unwanted, so only a digest confirms: the peer acknowledges a digest if it has that version, and otherwise states in NEED what it has. It
  * is then sent the copy if it has an older version or subscribes to it, and after the ACK a second digest.
  *
  * <p>The maps hold at most one entry for each retained document. Loop only.
  */
 final class RetainedOffers {
     private static final Logger log = Logs.of(RetainedOffers.class);
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
-    private final SendLanes lanes;
-    private final OutwardGate gate;
-    private final OutgoingSetAside setAside;
 
-    /** The last entry that was looked at; null before the first. */
+    private final SendContext context;
+    private final RemotePeer remote;
+    private final SendLanes lanes;
+
+    /** The last entry that the scan has passed; null before the first. */
     private @Nullable Entry position;
 
     private Scan scan = Scan.BEHIND;
 
-    /** What the remote peer's answers ask for. */
+    /** The next step for each document that the remote peer's answers have named. */
     private final NavigableMap<DocumentKey, Step> queued = new TreeMap<>();
 
     /** Sent since the last CUT. */
@@ -72,30 +69,21 @@ final class RetainedOffers {
     /** @param commit of the copy that was offered: a later eviction of the document replaces it */
     private record Offer(Step step, long commit) {}
 
-    RetainedOffers(
-            SyncHost host,
-            SessionContext session,
-            RemotePeer partner,
-            SendLanes lanes,
-            OutwardGate gate,
-            OutgoingSetAside setAside) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
+    RetainedOffers(SendContext context, SendLanes lanes) {
+        this.context = context;
+        this.remote = context.remote();
         this.lanes = lanes;
-        this.gate = gate;
-        this.setAside = setAside;
     }
 
-    /** A commit has evicted documents, and may have retained some. */
-    void evicted() {
+    /** Called after a commit that has evicted documents, and may have retained some. */
+    void onEviction() {
         if (scan == Scan.CAUGHT_UP) {
             scan = Scan.BEHIND;
         }
     }
 
-    /** The remote peer's queries or our sync scopes have changed, so it may take other documents than before. */
-    void interestChanged(boolean isUnitInFlight) {
+    /** Offers all documents again, because the remote peer's subscriptions or our sync scopes have changed. */
+    void restart(boolean isUnitInFlight) {
         if (isUnitInFlight) {
             scan = Scan.RESTART_PENDING;
         } else {
@@ -105,7 +93,7 @@ final class RetainedOffers {
     }
 
     /** Appends the next offers to the live lane. Returns whether nothing is left to offer in this snapshot. */
-    boolean gather(Published snapshot) {
+    boolean offerNext(Published snapshot) {
         if (scan == Scan.CAUGHT_UP && queued.isEmpty()) {
             return true;
         }
@@ -117,17 +105,17 @@ final class RetainedOffers {
             Map.Entry<DocumentKey, Step> next = queued.pollFirstEntry();
             offer(retained, next.getKey(), next.getValue());
         }
-        return scanOn(retained);
+        return continueScan(retained);
     }
 
-    private boolean scanOn(RetainedDocuments retained) {
+    private boolean continueScan(RetainedDocuments retained) {
         List<Entry> entries = retained.after(position, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
         for (Entry entry : entries) {
             if (stream().isFull()) {
                 return false;
             }
             position = entry;
-            if (lanes.concern(entry.key().collection())) {
+            if (lanes.covers(entry.key().collection())) {
                 offer(retained, entry.key(), firstStep());
             }
         }
@@ -141,20 +129,20 @@ final class RetainedOffers {
     }
 
     private Step firstStep() {
-        return partner.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST;
+        return remote.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST;
     }
 
     private void offer(RetainedDocuments retained, DocumentKey key, Step step) {
-        Record copy = gate.wouldAdmit(key) ? retained.get(key) : null;
-        if (copy == null || (step == Step.COPY_IF_SELECTED && !lanes.select(copy))) {
+        Record copy = context.mayShare(key) ? retained.get(key) : null;
+        if (copy == null || (step == Step.COPY_IF_SELECTED && !lanes.selects(copy))) {
             return;
         }
         boolean isDigest = step == Step.FIRST_DIGEST || step == Step.SECOND_DIGEST;
         // A copy that cannot be sent counts as refused for good, like those that a server refuses.
-        if (stream().write(copy, Known.NOTHING, isDigest) || partner.isServer()) {
+        if (stream().write(copy, Known.NOTHING, isDigest) || remote.isServer()) {
             open.put(key, new Offer(isDigest ? step : Step.COPY, copy.commit()));
         } else {
-            setAside.missing(key);
+            context.setAside().clearIfGone(key);
         }
     }
 
@@ -162,14 +150,16 @@ final class RetainedOffers {
         return lanes.live().stream();
     }
 
-    void cut() {
+    void onCut() {
         closed.putAll(open);
         open.clear();
     }
 
     /** A remote peer asks by FORGET for what it has refused and would accept now. */
     void on(Message.Forget forget) {
-        forget.documents().stream().filter(setAside::isListed).forEach(key -> queued.putIfAbsent(key, firstStep()));
+        forget.documents().stream()
+                .filter(context.setAside()::isListed)
+                .forEach(key -> queued.putIfAbsent(key, firstStep()));
     }
 
     /** The remote peer has dropped all entries of these documents from the unit. */
@@ -190,11 +180,11 @@ final class RetainedOffers {
         Map<DocumentKey, Offer> discarded = new TreeMap<>();
         for (Message.Refusal refusal : refused.documents()) {
             Offer offer = closed.remove(refusal.key());
-            if (offer != null && partner.isServer() && refusal.reason() != SetAsideReason.CLOCK) {
+            if (offer != null && remote.isServer() && refusal.reason() != SetAsideReason.CLOCK) {
                 if (discarded.isEmpty()) {
                     log.warn(
                             "server {} refuses evicted document {} in {} ({}): its unsynced changes are discarded, as are those of others like it",
-                            partner.peerKey(),
+                            remote.peerKey(),
                             refusal.key().id(),
                             refusal.key().collection(),
                             refusal.reason().label());
@@ -210,28 +200,28 @@ final class RetainedOffers {
         closed.putAll(discarded);
     }
 
-    /** The remote peer has acknowledged the unit. */
-    void acknowledged() {
+    /** Releases the copies whose delivery the ACK confirms, and queues the second digests. */
+    void onAck() {
+        Deliveries deliveries = context.host().deliveries();
         List<Entry> confirmed = new ArrayList<>();
-        List<DocumentKey> taken = new ArrayList<>();
+        List<DocumentKey> stillRetained = new ArrayList<>();
         closed.forEach((key, offer) -> {
-            if (offer.step == Step.COPY && !partner.isServer()) {
+            if (offer.step == Step.COPY && !remote.isServer()) {
                 queued.put(key, Step.SECOND_DIGEST);
-            } else if (host.deliveries().endsAt(partner.isServer(), key.collection())) {
+            } else if (deliveries.endsAt(remote.isServer(), key.collection())) {
                 confirmed.add(new Entry(offer.commit, key));
             } else if (offer.step == Step.SECOND_DIGEST) {
-                taken.add(key);
+                stillRetained.add(key);
             }
         });
         closed.clear();
-        host.deliveries().release(confirmed);
-        // The remote peer takes this side to have what it was sent from here. A release reports the eviction again by
-        // itself.
-        if (!taken.isEmpty()) {
-            session.reportEvicted(taken);
+        deliveries.release(confirmed);
+        // The remote peer assumes that we hold what we sent it. A release reports the eviction again by itself.
+        if (!stillRetained.isEmpty()) {
+            context.session().reportEvicted(stillRetained);
         }
         if (scan == Scan.RESTART_PENDING) {
-            interestChanged(false);
+            restart(false);
         }
     }
 }

@@ -1,28 +1,49 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.crdt.Known;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.StoreId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.send.SendStream.Delivery;
 import io.ibid.core.sync.shared.RecentChanges;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a partner gets on one lane: its queries there, where it stands with them in our history, and the stream that brings them. Lives
- * until its CUT; the live lane as long as the session. Loop only.
+ * Picks the documents that one lane sends, and the base of each delta. It takes the documents of its {@link SendQueue} first, then scans
+ * the change index for those that its subscriptions select. Loop only.
  */
 final class SendLane {
+    /** The position of a lane that was not opened yet, from which any rewind succeeds. */
+    private static final long UNOPENED = Long.MAX_VALUE;
 
+    private final SendContext context;
     private final SendStream stream;
-    private final Suspects suspects;
-    private final LaneSubscriptions interest = new LaneSubscriptions();
-    private final ChangeCursor cursor;
-    private boolean isDrained;
+    private final LaneSubscriptions subscriptions = new LaneSubscriptions();
+    private final HeldInquiry.Candidates candidates;
 
-    SendLane(SendStream stream, StoreId partner, Suspects suspects, RecentChanges fresh, Evictions evictions) {
+    // The scan has passed this commit up to this document, or all of the commit if the document is null.
+    // A commit may hold more documents than a CHUNK.
+    private long commit = UNOPENED;
+    private @Nullable DocumentKey document;
+
+    /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
+    private @Nullable SendQueue queue;
+
+    /** While a resumed backfill rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
+    private Message.@Nullable Milestone stagedUpTo;
+
+    /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
+    private long oldestTombstoneHour;
+
+    SendLane(SendContext context, SendStream stream) {
+        this.context = context;
         this.stream = stream;
-        this.suspects = suspects;
-        this.cursor = new ChangeCursor(interest, partner, suspects, fresh, evictions);
-        cursor.startAt(Long.MAX_VALUE);
+        this.candidates = new HeldInquiry.Candidates(context);
     }
 
     int number() {
@@ -33,91 +54,297 @@ final class SendLane {
         return stream;
     }
 
-    LaneSubscriptions interest() {
-        return interest;
+    LaneSubscriptions subscriptions() {
+        return subscriptions;
     }
 
-    ChangeCursor cursor() {
-        return cursor;
+    HeldInquiry.Candidates candidates() {
+        return candidates;
     }
 
-    Suspects suspects() {
-        return suspects;
+    // ---- the scan position
+
+    BacklogEstimate.Position position() {
+        return new BacklogEstimate.Position(subscriptions.collections(), commit, document);
     }
+
+    private void seek(long toCommit, @Nullable DocumentKey toDocument) {
+        commit = toCommit;
+        document = toDocument;
+    }
+
+    /** Rescans everything after the commit. That includes documents already taken from the queue, which a scope may have withheld. */
+    void rewindTo(long since) {
+        if (queue != null) {
+            queue.clearSent();
+        }
+        stagedUpTo = null;
+        if (since < commit) {
+            seek(since, null);
+        }
+        stream.discardCheckpoints();
+    }
+
+    /** Continues the backfill of these subscriptions, which was interrupted in an earlier session. */
+    void resumeBackfill(List<RemoteSubscription> members, Message.Unfinished backfill) {
+        members.forEach(RemoteSubscription::resumeBackfill);
+        subscriptions.addAll(members);
+        Message.Milestone checkpoint = backfill.reached();
+        if (subscriptions.areUnfiltered()) {
+            seek(checkpoint.commit(), checkpoint.document());
+        } else {
+            // The earlier session's HELD candidates are lost. A rescan finds them, and sends nothing that is staged.
+            seek(subscriptions.since(), null);
+            stagedUpTo = checkpoint;
+        }
+        backfill.needed().forEach(this::enqueueNeeded);
+    }
+
+    /** Starts the subscription's backfill after the commit at which it was reconciled; 0 if the remote peer has nothing. */
+    void finishReconciliation(RemoteSubscription subscription, long reconciledAt) {
+        subscription.finishReconciliation(reconciledAt);
+        // The reconciliation did not cover documents that a scope withheld at that time.
+        rewindTo(subscriptions.hasReopenedCollection() ? 0 : reconciledAt);
+    }
+
+    /** Applies until the next CUT. */
+    void skipTombstonesBefore(long hour) {
+        oldestTombstoneHour = hour;
+    }
+
+    void onCut(long head) {
+        stream.onCut();
+        subscriptions.onCut(head);
+        candidates.onCut();
+        seek(head, null);
+        oldestTombstoneHour = 0;
+        if (queuedDocuments() == 0) {
+            queue = null;
+        } else {
+            queue().onCut();
+        }
+    }
+
+    // ---- the queue
+
+    private SendQueue queue() {
+        if (queue == null) {
+            queue = new SendQueue();
+        }
+        return queue;
+    }
+
+    void enqueueNeeded(Message.Wanted needed) {
+        queue().add(new SendQueue.Needed(needed.key(), needed.vector()));
+    }
+
+    void enqueueRetry(DocumentKey key) {
+        queue().add(new SendQueue.Retry(key));
+    }
+
+    void enqueueEvicted(DocumentKey key) {
+        queue().add(new SendQueue.Evicted(key));
+    }
+
+    void enqueueStale(DocumentKey key) {
+        queue().add(new SendQueue.Stale(key));
+    }
+
+    /** Notes that the document has entered the subscriptions, so the remote peer probably has no base for a delta. */
+    void noteArrival(DocumentKey key) {
+        queue().noteArrival(key);
+    }
+
+    /** Whether so many stale documents are queued that they must be sent before more departures are looked for. */
+    boolean hasFullQueue() {
+        return queue != null && queue.isFull();
+    }
+
+    int queuedEvictions() {
+        return queue == null ? 0 : queue.evictions();
+    }
+
+    private int queuedDocuments() {
+        return queue == null ? 0 : queue.size();
+    }
+
+    // ---- sending
 
     /**
-     * Reads on, by one piece at most, and sends what is full as far as the credit goes.
+     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows.
      *
-     * @return whether more can be done at once
+     * @return whether the lane has reached the snapshot's commit, and holds less than a CHUNK of unsent bytes
      */
     boolean advance(Published snapshot) {
-        isDrained = !stream.isFull() && cursor.gather(snapshot, stream) && !stream.isFull();
-        if (interest.isReconciling()) {
-            // The cursor has passed over that query's documents: a session that went on from here would never get them.
-            stream.forgetMarks();
+        boolean isAtHead = !stream.isFull()
+                && appendQueued(snapshot)
+                && scan(snapshot)
+                && queuedDocuments() == 0 // the scan queues departures once HELD was answered with a filter
+                && !stream.isFull();
+        if (subscriptions.isReconciling()) {
+            // The scan has skipped that subscription's documents. A session that resumed here would never get them.
+            stream.discardCheckpoints();
         }
-        sendFullChunks(snapshot);
-        return !isDrained && stream.maySend() && !suspects.isFull();
+        stream.sendFullChunks(snapshot);
+        return isAtHead;
     }
 
-    /**
-     * Like {@link #advance}, but sends only what waits out of turn, and leaves the cursor where it is.
-     *
-     * @return whether more can be done at once
-     */
-    boolean sendOutOfTurn(Published snapshot) {
-        isDrained = false;
-        cursor.gatherOutOfTurn(snapshot, stream);
-        sendFullChunks(snapshot);
-        return stream.maySend() || !cursor.isBackedUp();
+    /** Like {@link #advance}, but does not scan. */
+    void sendQueued(Published snapshot) {
+        appendQueued(snapshot);
+        stream.sendFullChunks(snapshot);
     }
 
-    private void sendFullChunks(Published snapshot) {
-        while (stream.isFull() && stream.maySend()) {
-            stream.send(snapshot);
+    /** Whether the lane must wait for credit, for the disk, or for a HELD response. */
+    boolean isBlocked() {
+        return !stream.maySend() || candidates.isFull();
+    }
+
+    /** Returns true when the queue is empty, false when the stream is full first. */
+    private boolean appendQueued(Published snapshot) {
+        while (queuedDocuments() > 0) {
+            if (stream.isFull()) {
+                return false;
+            }
+            SendQueue.Item item = queue().remove();
+            Record record = snapshot.record(item.key());
+            if (record == null) {
+                stream.skipMissing(item.key());
+            } else {
+                append(item, record);
+            }
+        }
+        return true;
+    }
+
+    private void append(SendQueue.Item item, Record record) {
+        switch (item) {
+            case SendQueue.Needed needed ->
+                appendOnce(item.key(), record, new Known.ByVector(needed.vector()), Delivery.CONTENT);
+            case SendQueue.Retry(DocumentKey key) -> {
+                // A delta without content, which the peer refuses, accepts as known, or answers with NEED.
+                // A tombstone goes whole.
+                Known base = record.isTombstone() ? Known.NOTHING : new Known.ByVector(record.vv());
+                stream.append(key, record, base, Delivery.CONTENT);
+            }
+            case SendQueue.Evicted(DocumentKey key) -> {
+                if (subscriptions.selects(key.collection(), record)) {
+                    appendOnce(key, record, Known.NOTHING, Delivery.CONTENT);
+                }
+            }
+            case SendQueue.Stale(DocumentKey key) -> {
+                long since = subscriptions.since(key.collection());
+                Known base = since == Long.MAX_VALUE ? Known.NOTHING : new Known.ByCommit(since);
+                appendOnce(key, record, base, Delivery.DIGEST_IF_LAZY);
+            }
         }
     }
 
-    /** Everything behind this commit is looked at again. */
-    void moveBackTo(long since) {
-        cursor.moveBackTo(since);
-        stream.forgetMarks();
+    /** Appends a queued document, and keeps the scan from sending the same version again. */
+    private void appendOnce(DocumentKey key, Record record, Known base, Delivery delivery) {
+        stream.append(key, record, base, delivery);
+        queue().noteSent(key, record.commit());
     }
 
-    /** The partner has all that the query selected at the commit, as far as the filter let it through then. */
-    void settled(long query, long commit) {
-        interest.settled(query, commit);
-        moveBackTo(interest.isReopened() ? 0 : commit);
+    /** Scans on from the position. Returns whether the scan has reached the snapshot's commit. */
+    private boolean scan(Published snapshot) {
+        if (subscriptions.isEmpty()) {
+            return true;
+        }
+        RecentChanges recent = context.host().supplies().fresh();
+        return document == null && recent.covers(commit, snapshot.commitId())
+                ? scanRecent(snapshot, recent)
+                : scanIndex(snapshot);
     }
 
-    /** Takes up a download that broke off in an earlier session, with all its queries. */
-    void carryOn(List<RemoteSubscription> queries, Message.Unfinished download) {
-        queries.forEach(wanted -> wanted.wasReconciled = true);
-        interest.addAll(queries);
-        cursor.carryOn(interest.since(), download.reached());
-        download.needed().forEach(wanted -> cursor.needed(wanted.key(), wanted.vector()));
+    private boolean scanIndex(Published snapshot) {
+        try (ChangeScan scan = snapshot.changes(subscriptions.collections(), commit, document)) {
+            for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
+                if (stream.isFull() || candidates.isFull()) {
+                    return false;
+                }
+                ChangeEntry entry = scan.next();
+                if (entry == null) {
+                    return true;
+                }
+                if (mayBeNew(entry)) {
+                    Record record = snapshot.record(entry.key());
+                    if (record == null) {
+                        throw new AssertionError("the change index names " + entry.key() + ", which is not stored");
+                    }
+                    appendIfSelected(entry, record);
+                }
+                seek(entry.commit(), entry.key());
+                if (!isStaged(entry)) {
+                    stream.checkpoint(entry.commit(), entry.key());
+                }
+            }
+        }
+        return false;
     }
 
-    /** Does nothing for now. */
-    void rest() {
-        isDrained = false;
+    private boolean scanRecent(Published snapshot, RecentChanges recent) {
+        for (ChangeEntry entry : recent.after(commit)) {
+            if (stream.isFull() || candidates.isFull()) {
+                return false; // the next step continues in the index
+            }
+            if (subscriptions.covers(entry.key().collection()) && mayBeNew(entry)) {
+                Record record = snapshot.record(entry.key());
+                // If the document has changed again, a later entry follows.
+                if (record != null && record.commit() == entry.commit()) {
+                    appendIfSelected(entry, record);
+                }
+            }
+            seek(entry.commit(), entry.key());
+        }
+        seek(snapshot.commitId(), null);
+        return true;
     }
 
-    /** Whether it is time to ask the partner what it holds. */
-    boolean hasQuestion() {
-        return !suspects.isEmpty() && (isDrained || suspects.isFull());
+    /** Whether the remote peer may lack this change, as far as the index entry tells without reading the document. */
+    private boolean mayBeNew(ChangeEntry entry) {
+        return !entry.evicted()
+                && entry.commit() > subscriptions.since(entry.key().collection())
+                && !isHeldByOrigin(entry)
+                && (queue == null || !queue.wasSent(entry.key(), entry.commit()));
     }
 
-    /** Whether all that there was in the snapshot that was read last has been dealt with. */
-    boolean isCaughtUp() {
-        return isDrained && suspects.isEmpty() && !interest.isReconciling();
+    /** Whether this version came from the remote peer, and the peer cannot have evicted it since. */
+    private boolean isHeldByOrigin(ChangeEntry entry) {
+        return context.remote().storeId().equals(entry.origin())
+                && !context.evictions().mayContain(entry.key())
+                && entry.commit() > subscriptions.originTrustedAfter(entry.key().collection());
     }
 
-    /** A CUT: the partner has everything up to the commit, or will have with the unit under way. */
-    void cut(long at) {
-        stream.cut();
-        interest.caughtUp(at);
-        cursor.cut(at);
-        suspects.cut();
+    private void appendIfSelected(ChangeEntry entry, Record record) {
+        DocumentKey key = entry.key();
+        long base = subscriptions.baseCommit(key.collection(), record);
+        if (base == LaneSubscriptions.NOT_SELECTED) {
+            context.statistics().countWithheldBySubscription();
+            if (entry.commit() > subscriptions.departuresUnknownAfter(key.collection()) && candidates.add(key)) {
+                enqueueStale(key);
+            }
+        } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < oldestTombstoneHour) {
+            context.statistics().countWithheldBySubscription();
+        } else if (entry.commit() > base && !isStaged(entry)) {
+            Known known = queue != null && queue.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base);
+            stream.append(key, record, known, Delivery.DIGEST_IF_LAZY);
+        }
+    }
+
+    private boolean isStaged(ChangeEntry entry) {
+        if (stagedUpTo == null || entry.commit() > stagedUpTo.commit()) {
+            return false;
+        }
+        DocumentKey last = stagedUpTo.document();
+        return entry.commit() < stagedUpTo.commit()
+                || last == null
+                || entry.key().compareTo(last) <= 0;
+    }
+
+    @Override
+    public String toString() {
+        return number() + ": at=" + (commit == UNOPENED ? "none" : commit) + " queued=" + queuedDocuments() + " credit="
+                + stream.credit();
     }
 }

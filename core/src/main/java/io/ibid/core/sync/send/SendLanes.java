@@ -2,187 +2,176 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.shared.RecentChanges;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes of one direction, from the supplier's end: the live one, for queries of which the partner has everything, and a backfill for each
- * set of queries that is still behind. So a long download holds up nothing that is up to date. Loop only.
+ * The open lanes of a sender. The live lane, number 0, carries the complete subscriptions. Each set of subscriptions that is still behind
+ * has a backfill lane, so that a long backfill does not delay live changes. A backfill lane ends with the CUT that completes it, and its
+ * subscriptions move to the live lane. Loop only.
  */
 final class SendLanes {
-    private final StoreId partner;
-    private final Supplier<Suspects> suspects;
-    private final Function<SendCredit, SendStream> streams;
-    /** By lane; they outlive the lanes. */
-    private final ByLane<SendCredit> credits = new ByLane<>();
+    private final SendContext context;
 
-    private final RecentChanges fresh;
-    private final Evictions evictions = new Evictions();
+    /** The stream of each lane number that was ever used. A backfill lane that reuses a number continues its stream. */
+    private final ByLane<SendStream> streams = new ByLane<>();
+
     private final SendLane live;
-    private List<SendLane> backfills = List.of();
-    private long passedOver;
 
-    SendLanes(
-            StoreId partner,
-            RecentChanges fresh,
-            Supplier<Suspects> suspects,
-            Function<SendCredit, SendStream> streams) {
-        this.partner = partner;
-        this.fresh = fresh;
-        this.suspects = suspects;
-        this.streams = streams;
-        this.live = lane(0);
+    /** The live lane, then the backfill lanes in the order of their opening. Replaced on change, so callers may iterate freely. */
+    private List<SendLane> all;
+
+    SendLanes(SendContext context) {
+        this.context = context;
+        this.live = newLane(0);
+        this.all = List.of(live);
     }
 
-    private SendLane lane(int number) {
-        return new SendLane(
-                streams.apply(credits.get(number, SendCredit::new)), partner, suspects.get(), fresh, evictions);
+    private SendLane newLane(int number) {
+        return new SendLane(context, streams.get(number, n -> new SendStream(n, context, this::takeTagChanges)));
     }
 
     SendLane live() {
         return live;
     }
 
-    List<SendLane> backfills() {
-        return backfills;
-    }
-
-    /** The live one first. */
     List<SendLane> all() {
-        List<SendLane> all = new ArrayList<>();
-        all.add(live);
-        all.addAll(backfills);
         return all;
     }
 
-    /** A lane for queries that are behind: a free one, or when there is none the last. */
-    SendLane backfill() {
-        int number = 1;
-        while (number < Limits.LANES && isOpen(number)) {
-            number++;
+    /** The lane that carries the subscription. */
+    SendLane of(RemoteSubscription subscription) {
+        return all.stream()
+                .filter(lane -> lane.subscriptions().contains(subscription.id()))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no lane of " + all + " carries " + subscription));
+    }
+
+    // ---- opening and closing
+
+    /** Returns a new backfill lane, or the newest one if all numbers are in use. */
+    SendLane allocateBackfill() {
+        for (int number = 1; number < Limits.LANES; number++) {
+            if (!isOpen(number)) {
+                SendLane lane = newLane(number);
+                all = Stream.concat(all.stream(), Stream.of(lane)).toList();
+                return lane;
+            }
         }
-        if (number == Limits.LANES) {
-            return backfills.getLast();
-        }
-        SendLane lane = lane(number);
-        backfills = Stream.concat(backfills.stream(), Stream.of(lane)).toList();
-        return lane;
+        return all.getLast();
     }
 
     private boolean isOpen(int number) {
-        return backfills.stream().anyMatch(lane -> lane.number() == number);
+        return all.stream().anyMatch(lane -> lane.number() == number);
     }
 
-    /** The backfill has caught up with the live lane: its queries are live from now on. */
-    void join(SendLane backfill) {
-        backfill.stream().cut();
-        live.interest().takeOver(backfill.interest());
-        backfills = backfills.stream().filter(lane -> lane != backfill).toList();
-        passedOver += backfill.cursor().passedOver();
-    }
-
-    void on(Message.Credit more) {
-        SendCredit credit = credits.find(more.lane());
-        if (credit == null) {
-            throw new ProtocolException("CREDIT on lane " + more.lane() + ", which was never open");
-        }
-        credit.on(more);
-    }
-
-    /** The lane on which a query travels. */
-    SendLane of(long query) {
-        return all().stream()
-                .filter(lane -> lane.interest().has(query))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no lane has query " + query));
-    }
-
-    void removed(List<Long> queries) {
-        all().forEach(lane -> lane.interest().removeAll(queries));
-    }
-
-    boolean concern(String collection) {
-        return all().stream().anyMatch(lane -> lane.interest().concerns(collection));
-    }
-
-    /** Whether a query of any lane selects the document. */
-    boolean select(Record record) {
-        return all().stream()
-                .anyMatch(lane -> lane.interest().selects(record.key().collection(), record));
-    }
-
-    /** The collections of all queries; null for all user collections. */
+    /**
+     * Rescans collections that a sync scope withheld until now. Their live subscriptions move to a backfill lane, so that other changes
+     * need not wait. Returns that lane, or null if no subscription has moved.
+     */
     @Nullable
-    SortedSet<String> collections() {
-        SortedSet<String> collections = new TreeSet<>();
-        for (SendLane lane : all()) {
-            SortedSet<String> some = lane.interest().collections();
-            if (some == null) {
-                return null;
+    SendLane reopen(List<String> collections) {
+        SendLane backfill = null;
+        for (String collection : collections) {
+            for (SendLane lane : all) {
+                if (!lane.subscriptions().covers(collection)) {
+                    continue;
+                }
+                if (lane == live && context.remote().takesLanes()) {
+                    backfill = backfill == null ? allocateBackfill() : backfill;
+                    live.subscriptions().reopenOn(backfill.subscriptions(), collection);
+                } else {
+                    lane.subscriptions().reopen(collection);
+                    lane.rewindTo(0);
+                }
             }
-            collections.addAll(some);
         }
-        return collections;
+        return backfill;
     }
 
-    /** What the partner has evicted in this session. */
-    Evictions evictions() {
-        return evictions;
+    /** @param completed the backfill lane that the CUT has closed together with the live lane, if any */
+    void onCut(long commit, @Nullable SendLane completed) {
+        if (completed != null) {
+            completed.stream().onCut();
+            live.subscriptions().absorb(completed.subscriptions());
+            all = all.stream().filter(lane -> lane != completed).toList();
+        }
+        live.onCut(commit);
     }
 
-    /** Where the partner is on each lane that has queries. */
-    List<BacklogEstimate.Place> places() {
-        return all().stream()
-                .filter(lane -> lane.interest().size() > 0)
-                .map(lane -> lane.cursor().place())
-                .toList();
+    // ---- the remote peer's messages
+
+    void on(Message.Credit credit) {
+        SendStream stream = streams.find(credit.lane());
+        if (stream == null) {
+            throw new ProtocolException("CREDIT on lane " + credit.lane() + ", which was never open");
+        }
+        stream.on(credit);
     }
 
-    /** The partner has evicted some. */
-    void on(Message.Forget forget) {
-        evictions.on(forget);
-        forget.documents().forEach(this::forgotten);
+    void removeSubscriptions(List<Long> ids) {
+        all.forEach(lane -> lane.subscriptions().removeAll(ids));
     }
 
-    /** How many documents that the remote peer has evicted wait to be sent again. */
+    /** Records that the remote peer has evicted the document, and sends the document again if a subscription still selects it. */
+    void enqueueEvicted(DocumentKey key) {
+        context.evictions().add(key);
+        for (SendLane lane : all) {
+            if (lane.subscriptions().covers(key.collection())) {
+                lane.enqueueEvicted(key);
+            }
+        }
+    }
+
+    /** The filter tags that the next CHUNK or CUT must carry. */
+    SortedMap<String, Long> takeTagChanges() {
+        return context.tags().takeChanges(this::covers);
+    }
+
+    // ---- state of all lanes
+
+    boolean hasBackfill() {
+        return all.size() > 1;
+    }
+
+    boolean hasReopenedCollection() {
+        return all.stream().anyMatch(lane -> lane.subscriptions().hasReopenedCollection());
+    }
+
+    /** Whether any subscription is on the collection. */
+    boolean covers(String collection) {
+        return all.stream().anyMatch(lane -> lane.subscriptions().covers(collection));
+    }
+
+    /** Whether any subscription selects the document. */
+    boolean selects(Record record) {
+        return all.stream()
+                .anyMatch(lane -> lane.subscriptions().selects(record.key().collection(), record));
+    }
+
+    boolean areFlushed() {
+        return all.stream().allMatch(lane -> lane.stream().isFlushed());
+    }
+
+    List<SendLane> withFullQueue() {
+        return all.stream().filter(SendLane::hasFullQueue).toList();
+    }
+
     int queuedEvictions() {
-        return all().stream().mapToInt(lane -> lane.cursor().queuedEvictions()).sum();
+        return all.stream().mapToInt(SendLane::queuedEvictions).sum();
     }
 
-    /** The partner has evicted it. */
-    void forgotten(DocumentKey key) {
-        evictions.add(key);
-        for (SendLane lane : all()) {
-            if (lane.interest().concerns(key.collection())) {
-                lane.cursor().forgotten(key);
-            }
-        }
-    }
-
-    /** Documents that no query selects. */
-    long passedOver() {
-        return passedOver
-                + all().stream().mapToLong(lane -> lane.cursor().passedOver()).sum();
-    }
-
-    /** Whether the partner has no query complete yet, and will have one soon. */
-    boolean areAllBehind() {
-        return live.interest().size() == 0 && !backfills.isEmpty();
-    }
-
-    boolean areEmpty() {
-        return all().stream().allMatch(lane -> lane.stream().isEmpty());
+    /** The scan position of each lane that has subscriptions. */
+    List<BacklogEstimate.Position> positions() {
+        return all.stream()
+                .filter(lane -> !lane.subscriptions().isEmpty())
+                .map(SendLane::position)
+                .toList();
     }
 }

@@ -1,268 +1,317 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
-import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves a supplier's lanes on, a piece of each at a time and the live one first, and closes units with a CUT.
+ * Decides when to send. Advances the lanes, the live lane first, and closes each unit with a CUT ({@link #closeUnitIfReady}).
  *
- * <p>Each run reads at most one chunk's worth of documents for a lane and then lets others have the loop. A document that changes behind the
- * cursor moves ahead of it, so no snapshot is kept; the last run before a CUT reads the documents and the number of the CUT in one
- * snapshot.
+ * <p>The work is done in steps. A step reads at most one CHUNK's worth of documents for each lane, and then yields the loop. No snapshot
+ * is kept between steps: a document that changes behind a lane's position reappears ahead of it in the change index. The step that sends a
+ * CUT reads the last documents and the CUT's commit from the same snapshot.
  *
- * <p>Nothing is debounced: the first change after a silence leaves at once. While a CUT is unanswered the changes gather (their units get as
- * large as the partner's disk is slow), and after the batch window they are staged ahead. Loop only.
+ * <p>Nothing is debounced: the first change after a pause leaves at once. While a CUT is unanswered, changes are batched, so a peer with a
+ * slow disk gets larger units. When the batch window ends before the answer, they are sent for the peer to stage. Loop only.
  */
 final class SendPump {
-    private final SyncHost host;
+    private enum State {
+        /** The sender is not streaming yet, or is closed. */
+        STOPPED,
+        IDLE,
+        /** The next step is queued on the loop. */
+        SCHEDULED
+    }
+
+    private final SendContext context;
     private final SessionContext session;
-    private final StoreId partner;
-    private final RemoteSubscriptions queries;
+    private final RemoteSubscriptions subscriptions;
     private final SendLanes lanes;
-    private final RetainedOffers retained;
     private final SendUnit unit;
-    private final SendProgress progress;
-    private final Supplier<SortedMap<String, Long>> newTags;
-    private final Backlog backlog;
+    private final RetainedOffers retained;
+    private final DepartureTracker departures;
     private final HeldInquiry inquiry;
-    private final Alarm alarm;
-    private final Pacer pace = new Pacer(SyncThreshold.LINK_QUEUE_BYTES.value());
-    private boolean isRunning;
-    private boolean isScheduled;
-    /** Whether there is something to do once the link has sent what waits. */
-    private boolean waitsForLink;
+    private final Pacer pacer = new Pacer(SyncThreshold.LINK_QUEUE_BYTES.value());
 
-    /** @param newTags what the partner does not know of the filter yet; asked for once each time */
+    private State state = State.STOPPED;
+
+    /** Whether a step has left work undone because the link's queue was full. */
+    private boolean wakesOnDrain;
+
+    /** The earliest delayed wake-up, and its time. */
+    private Timers.@Nullable Timer alarm;
+
+    private long alarmAtMs;
+
     SendPump(
-            SyncHost host,
-            SessionContext session,
-            StoreId partner,
-            RemoteSubscriptions queries,
+            SendContext context,
+            RemoteSubscriptions subscriptions,
             SendLanes lanes,
-            RetainedOffers retained,
             SendUnit unit,
-            SendProgress progress,
-            Supplier<SortedMap<String, Long>> newTags) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
-        this.queries = queries;
+            RetainedOffers retained) {
+        this.context = context;
+        this.session = context.session();
+        this.subscriptions = subscriptions;
         this.lanes = lanes;
-        this.retained = retained;
         this.unit = unit;
-        this.progress = progress;
-        this.newTags = newTags;
-        this.backlog = new Backlog(lanes, host.ablation().has(Ablation.Switch.NODEPART));
-        this.inquiry = new HeldInquiry(session, host.env().timers());
-        this.alarm = new Alarm(host.env().clock(), host.env().timers(), this::wake);
+        this.retained = retained;
+        this.departures = new DepartureTracker(context, lanes);
+        this.inquiry = new HeldInquiry(context);
     }
 
-    /**
-     * The partner has said where it stands. What an earlier session has brought from it is waited for: it may have evicted that since, and
-     * takes the first CUT as word that this was dealt with.
-     */
-    void begin() {
-        if (host.downloads().isApplying(partner)) {
-            host.writer().submit(head -> Change.NOTHING, afterAllBefore -> session.event(this::start));
-        } else {
-            start();
-        }
-    }
+    // ---- scheduling
 
-    private void start() {
-        try (Published published = host.published()) {
-            queries.begin(published.commitId());
-        }
-        isRunning = true;
+    void start() {
+        state = State.IDLE;
         wake();
     }
 
-    /** Does some work soon. Whoever ends a reason to wait calls this. */
+    void close() {
+        state = State.STOPPED;
+        cancelAlarm();
+        departures.close();
+    }
+
+    /** Schedules a step. Every event that adds work, or ends a reason to wait, must call this. */
     void wake() {
-        if (isRunning && !session.isEnded() && !isScheduled) {
-            isScheduled = true;
-            host.env().timers().after(0, () -> {
-                isScheduled = false;
-                session.event(this::run);
+        if (state != State.IDLE) {
+            return;
+        }
+        state = State.SCHEDULED;
+        context.timers().after(0, () -> {
+            if (state == State.SCHEDULED) {
+                state = State.IDLE;
+                session.event(this::step);
+            }
+        });
+    }
+
+    private void wakeAfter(long delayMs) {
+        long atMs = context.nowMs() + delayMs;
+        if (alarm == null || atMs < alarmAtMs) {
+            cancelAlarm();
+            alarmAtMs = atMs;
+            alarm = context.timers().after(delayMs, () -> {
+                alarm = null;
+                wake();
             });
         }
     }
 
-    /** A commit was published. */
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel();
+            alarm = null;
+        }
+    }
+
     void onCommit(Commit commit) {
-        backlog.add(commit);
+        departures.add(commit);
         wake();
     }
 
-    void on(Message.Held answer) {
-        inquiry.on(answer);
+    void on(Message.Held response) {
+        inquiry.on(response);
         wake();
     }
 
-    private void run() {
-        if (backlog.isOverrun()) {
-            // The next session reads each document once, and asks what is held instead of watching it leave.
+    void onDrained() {
+        pacer.onDrained(context.nowMs());
+        if (wakesOnDrain) {
+            wakesOnDrain = false;
+            wake();
+        }
+    }
+
+    // ---- one step
+
+    /** The lanes advance only when every commit has been checked for departures, so a CUT never passes an unchecked commit. */
+    private void step() {
+        if (departures.isOverrun()) {
+            // The next session reads each document once, and finds the departures by HELD.
             session.fail(
                     FaultCode.BUSY,
                     "more than " + SyncThreshold.BACKLOG_COMMITS.value() + " commits wait to be looked at");
-        } else if (!backlog.isEmpty() && backedUpLanes().isEmpty()) {
-            backlog.look();
+        } else if (departures.hasUnchecked() && lanes.withFullQueue().isEmpty()) {
+            departures.checkSome();
             wake();
-        } else if (!SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
-            try (Published snapshot = host.published()) {
-                if (backlog.isEmpty()) {
-                    advance(snapshot);
+        } else if (SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
+            wakesOnDrain = true;
+        } else {
+            try (Published snapshot = context.host().published()) {
+                if (departures.hasUnchecked()) {
+                    drainFullQueues(snapshot);
                 } else {
-                    sendDeparted(snapshot);
+                    advanceLanes(snapshot);
                 }
             }
-        } else {
-            waitsForLink = true;
         }
     }
 
-    private List<SendLane> backedUpLanes() {
-        return lanes.all().stream().filter(lane -> lane.cursor().isBackedUp()).toList();
-    }
-
-    /** A large commit can take any number of documents out of a query. They are sent as they are found, to bound the memory. */
-    private void sendDeparted(Published snapshot) {
-        for (SendLane lane : backedUpLanes()) {
-            if (lane.sendOutOfTurn(snapshot)) {
+    /** A large commit can take any number of documents out of a subscription. They are sent as they are found, to bound the memory. */
+    private void drainFullQueues(Published snapshot) {
+        for (SendLane lane : lanes.withFullQueue()) {
+            lane.sendQueued(snapshot);
+            if (lane.stream().maySend() || !lane.hasFullQueue()) {
                 wake();
             }
         }
     }
 
-    /** The link has sent all that waited. */
-    void drained() {
-        pace.drained(now());
-        if (waitsForLink) {
-            waitsForLink = false;
-            wake();
-        }
-    }
+    private void advanceLanes(Published snapshot) {
+        boolean hasRoomForBackfills = pacer.hasRoom(session.queuedBytes(), context.nowMs());
+        wakesOnDrain |= !hasRoomForBackfills;
 
-    private void advance(Published snapshot) {
-        boolean hasRoom = pace.hasRoom(session.queuedBytes(), now());
-        waitsForLink |= !hasRoom;
-        long waitMs = unit.isUnanswered() ? unit.lastCutAtMs() + host.config().batchWindowMs() - now() : 0;
-        if (waitMs > 0) {
-            alarm.after(waitMs); // or until the answer
+        long batchMs = unit.batchDelayMs(context.host().config().batchWindowMs(), context.nowMs());
+        boolean isBatching = batchMs > 0;
+        boolean areRetainedOffered = !isBatching && retained.offerNext(snapshot);
+        if (isBatching) {
+            wakeAfter(batchMs); // the answer to the CUT wakes the pump earlier
+        } else if (!areRetainedOffered && !lanes.live().stream().isFull()) {
+            wake(); // a full live lane wakes the pump itself, once it has sent
         }
-        boolean areRetainedOffered = waitMs <= 0 && retained.gather(snapshot);
-        if (waitMs <= 0 && !areRetainedOffered && !lanes.live().stream().isFull()) {
-            wake(); // else the live lane wakes us once it has sent
-        }
+
+        List<SendLane> atHead = new ArrayList<>(1);
         for (SendLane lane : lanes.all()) {
-            if (lane == lanes.live() ? waitMs > 0 : !hasRoom) {
-                lane.rest();
-            } else if (lane.advance(snapshot)) {
+            if (lane == lanes.live() ? isBatching : !hasRoomForBackfills) {
+                continue;
+            }
+            if (lane.advance(snapshot)) {
+                atHead.add(lane);
+            } else if (!lane.isBlocked()) {
                 wake();
             }
         }
-        if (unit.isUnanswered() || inquiry.isOpen()) {
+        closeUnitIfReady(snapshot, atHead, areRetainedOffered);
+    }
+
+    // ---- the CUT
+
+    /**
+     * Sends a CUT of the snapshot's commit if all of these hold:
+     *
+     * <ol>
+     *   <li>No CUT and no HELD request is unanswered.
+     *   <li>No lane has a HELD request to make first.
+     *   <li>The live lane has reached the commit, and none of its subscriptions is reconciling.
+     *   <li>All retained documents were offered.
+     *   <li>The unit does not pass on documents of our own progressive initial sync, which may lack what they depend on.
+     *   <li>The remote peer has a complete subscription, gets one with this CUT, or has none at all.
+     *   <li>The unit has content or completes a subscription, or else its heartbeat is due.
+     *   <li>Every entry of the live lane was sent, which takes credit.
+     * </ol>
+     *
+     * The CUT also completes one backfill that has reached the same commit.
+     *
+     * @param atHead the lanes that have reached the snapshot's commit in this step
+     */
+    private void closeUnitIfReady(Published snapshot, List<SendLane> atHead, boolean areRetainedOffered) {
+        if (unit.isAwaitingAnswer() || inquiry.isPending() || askAboutCandidates(atHead)) {
             return;
         }
-        Optional<SendLane> asking =
-                lanes.all().stream().filter(SendLane::hasQuestion).findFirst();
-        if (asking.isPresent()) {
-            inquiry.ask(asking.get());
-        } else if ((lanes.live().isCaughtUp() || isSplit()) && areRetainedOffered && !isWithheld()) {
-            finish(snapshot);
+        SendLane live = lanes.live();
+        atHead.removeIf(lane -> lane.subscriptions().isReconciling());
+        boolean isLiveAtHead =
+                context.isAblated(Ablation.Switch.SPLITBACKFILL) ? !atHead.isEmpty() : atHead.contains(live);
+        if (!isLiveAtHead || !areRetainedOffered || wouldPassOnProgressiveSync()) {
+            return;
         }
-    }
-
-    /** What the design does not do: closes a backfill without waiting for the live lane. */
-    private boolean isSplit() {
-        return host.ablation().has(Ablation.Switch.SPLITBACKFILL)
-                && lanes.backfills().stream().anyMatch(SendLane::isCaughtUp);
-    }
-
-    /** Whether this database shows something now without what it depends on, which a unit would pass on. */
-    private boolean isWithheld() {
-        return host.downloads().preview().withholdsFrom(partner, lanes::concern)
-                && !host.ablation().has(Ablation.Switch.DIRTYCUT);
-    }
-
-    /** The live lane has everything up to the head: closes the unit, now or at the next heartbeat, and with it a backfill that is as far. */
-    private void finish(Published snapshot) {
-        long at = snapshot.commitId();
-        SendStream live = lanes.live().stream();
-        SendLane backfill = lanes.backfills().stream()
-                .filter(lane -> lane.isCaughtUp() && lane.stream().flush(snapshot))
-                .findFirst()
-                .orElse(null);
-        if (backfill == null && lanes.areAllBehind()) {
-            return; // what the partner would get now, it would get without what that depends on
-        }
-        boolean isEmpty = !unit.hasContent(live.sequence()) && live.isEmpty() && !live.needsAnswer();
-        if (backfill == null && isEmpty && !isAwaited(at)) {
-            long waitMs = unit.emptyWaitMs(at, progress.isForeignAfter(unit.lastCut()), now());
-            if (waitMs != 0) {
-                if (waitMs > 0) {
-                    alarm.after(waitMs);
-                }
+        SendLane backfill = flushOneBackfill(snapshot, atHead);
+        if (backfill == null) {
+            if (live.subscriptions().isEmpty() && lanes.hasBackfill()) {
+                return; // the peer would apply the live lane's documents without those that they depend on
+            }
+            if (!hasContent() && !isAwaited(snapshot.commitId()) && !isHeartbeatDue(snapshot.commitId())) {
                 return;
             }
         }
-        if (live.flush(snapshot)) { // else CREDIT wakes us
-            cut(at, snapshot.chainTail(at).orElseThrow(), backfill);
+        if (live.stream().flush(snapshot)) { // otherwise CREDIT wakes the pump
+            cut(snapshot, backfill);
         }
     }
 
-    /** Whether the partner waits to hear that new queries are complete, or has no place to come back to yet. */
-    private boolean isAwaited(long at) {
-        LaneSubscriptions interest = lanes.live().interest();
-        return interest.isIncomplete() || (unit.lastCut() == 0 && at > 0 && interest.size() > 0);
+    /** Sends a HELD request if a lane needs one, as late as possible so that it covers many documents. Returns whether it did. */
+    private boolean askAboutCandidates(List<SendLane> atHead) {
+        for (SendLane lane : lanes.all()) {
+            HeldInquiry.Candidates candidates = lane.candidates();
+            if (!candidates.isEmpty() && (atHead.contains(lane) || candidates.isFull())) {
+                inquiry.ask(lane);
+                return true;
+            }
+        }
+        return false;
     }
 
-    private void cut(long at, int tail, @Nullable SendLane backfill) {
-        SendLane live = lanes.live();
+    private boolean wouldPassOnProgressiveSync() {
+        return context.host()
+                        .downloads()
+                        .preview()
+                        .withholdsFrom(context.remote().storeId(), lanes::covers)
+                && !context.isAblated(Ablation.Switch.DIRTYCUT);
+    }
+
+    /** Returns the first of these lanes that is a backfill and has the credit to send its last entries; null if none has. */
+    private @Nullable SendLane flushOneBackfill(Published snapshot, List<SendLane> atHead) {
+        for (SendLane lane : atHead) {
+            if (lane != lanes.live() && lane.stream().flush(snapshot)) {
+                return lane;
+            }
+        }
+        return null;
+    }
+
+    private boolean hasContent() {
+        SendStream live = lanes.live().stream();
+        return unit.hasContent(live.sequence())
+                || !live.isFlushed()
+                || context.repairs().isWaitingForAck();
+    }
+
+    /** Whether the remote peer waits for a CUT even of an empty unit: to complete subscriptions, or to get its first resume token. */
+    private boolean isAwaited(long head) {
+        LaneSubscriptions live = lanes.live().subscriptions();
+        return live.isIncomplete() || (unit.lastCut() == 0 && head > 0 && !live.isEmpty());
+    }
+
+    /**
+     * An empty unit only advances the remote peer's resume token, so it is sent as a delayed heartbeat. Sets the alarm if the heartbeat
+     * is not due yet.
+     */
+    private boolean isHeartbeatDue(long head) {
+        if (head == unit.lastCut()) {
+            return false;
+        }
+        long delayMs = unit.heartbeatDelayMs(context.nowMs());
+        if (delayMs > 0) {
+            wakeAfter(delayMs);
+        }
+        return delayMs == 0;
+    }
+
+    private void cut(Published snapshot, @Nullable SendLane backfill) {
+        long head = snapshot.commitId();
         Message.Cut cut = new Message.Cut(
-                at,
-                tail,
+                head,
+                snapshot.chainTail(head).orElseThrow(),
                 backfill == null ? 0 : backfill.number(),
-                live.stream().sequence(),
+                lanes.live().stream().sequence(),
                 backfill == null ? 0 : backfill.stream().sequence(),
-                queries.revision(),
-                lanes.evictions().seen(),
-                newTags.get());
+                subscriptions.revision(),
+                context.evictions().lastForget(),
+                lanes.takeTagChanges());
+        boolean closesReopened = lanes.live().subscriptions().hasReopenedCollection()
+                || (backfill != null && backfill.subscriptions().hasReopenedCollection());
         session.send(cut);
-        unit.cut(cut, now());
-        retained.cut();
-        progress.cut(live.interest().isReopened(), false);
-        if (backfill != null) {
-            progress.cut(backfill.interest().isReopened(), true);
-            lanes.join(backfill);
-        }
-        live.cut(at);
-    }
-
-    private long now() {
-        return host.env().clock().monotonicMs();
-    }
-
-    /** The dictionaries may start again only between two streams. */
-    boolean isQuiet() {
-        return lanes.areEmpty() && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(now() - unit.lastCutAtMs());
-    }
-
-    void close() {
-        alarm.cancel();
-        backlog.close();
+        unit.onCut(cut, closesReopened, context.nowMs());
+        retained.onCut();
+        lanes.onCut(head, backfill);
     }
 }

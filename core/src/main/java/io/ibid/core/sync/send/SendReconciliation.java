@@ -3,311 +3,361 @@ package io.ibid.core.sync.send;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.shared.Selection;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SessionKey;
-import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.Reconciling;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The supplier's part in finding out what a partner without a token lacks. Each query that begins from nothing waits here until the partner has
- * said what it has; no CUT claims the query before. One query at a time; walks run off the loop. Loop only.
+ * The sender's half of reconciliation, which finds the documents of a subscription that the remote peer lacks. The peer opens one for each
+ * subscription without a known position, and for complete subscriptions as anti-entropy. One runs at a time. Loop only; the scans run off
+ * the loop.
+ *
+ * <pre>
+ * remote peer            sender                     phase afterwards
+ * OPEN (fingerprint) --&gt;                            FINGERPRINTING
+ *                    &lt;-- EQUAL or DECLINED          finished
+ *                    &lt;-- RANGES                     COMPARING_RANGES
+ * REPLIES            --&gt;
+ *                    &lt;-- RANGES, and so on
+ * WANT               --&gt;                            COLLECTING_WANTS
+ * last WANT          --&gt;                            LOOKING_UP, then finished
+ * PLAIN, in any turn --&gt;                            finished: everything is sent
+ * </pre>
  */
 final class SendReconciliation {
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
-    private final SessionKey key;
-    private final RemoteSubscriptions queries;
-    private final Sink sink;
-    private @Nullable Run run;
-    private boolean isOpening;
-    private boolean closed;
+    private enum Phase implements CheckedPhase<Phase> {
+        /** A scan computes our fingerprint, and then our ranges if the fingerprints differ. */
+        FINGERPRINTING,
+        COMPARING_RANGES,
+        COLLECTING_WANTS,
+        /** A scan finds the wanted documents by their hashes. The remote peer is done, and may open its next reconciliations. */
+        LOOKING_UP;
 
-    /** Takes what came of it. */
-    interface Sink {
-        /** The partner has all that the query selected at the commit, but for these documents; 0: it has nothing. */
-        void settled(long query, long commit, List<Message.Wanted> missing);
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case FINGERPRINTING -> next == COMPARING_RANGES;
+                case COMPARING_RANGES -> next == COLLECTING_WANTS;
+                case COLLECTING_WANTS -> next == LOOKING_UP;
+                case LOOKING_UP -> false;
+            };
+        }
+
+        boolean isRemoteTurn() {
+            return this == COMPARING_RANGES || this == COLLECTING_WANTS;
+        }
     }
 
-    /** One query under way. */
+    /** The reconciliation of one subscription, against our documents at one commit. */
     private static final class Run {
-        final long query;
-        final Selection selection;
-        final long commit;
-        final TreeMap<Long, VersionVector> wanted = new TreeMap<>();
+        private final RemoteSubscription subscription;
+        private final Selection selection;
+        private final long commit;
+        private Phase phase = Phase.FINGERPRINTING;
 
-        @Nullable
-        Reconciliation reconciliation;
+        /** Our side of the range comparison. Set on leaving FINGERPRINTING. */
+        private @Nullable Reconciliation ranges;
 
-        int messages;
-        /** A walk is under way, and it is not the partner's turn. */
-        boolean isWalking = true;
-        /** The partner has said all it has to say of this query, and may open the next one. */
-        boolean isSaid;
+        /** The remote peer's version of each document that it wants, by the document's hash. */
+        private final Map<Long, VersionVector> wanted = new TreeMap<>();
 
-        Run(long query, Selection selection, long commit) {
-            this.query = query;
+        private int receivedMessages;
+
+        Run(RemoteSubscription subscription, Selection selection, long commit) {
+            this.subscription = subscription;
             this.selection = selection;
             this.commit = commit;
         }
-    }
 
-    SendReconciliation(
-            SyncHost host,
-            SessionContext session,
-            RemotePeer partner,
-            SessionKey key,
-            RemoteSubscriptions queries,
-            Sink sink) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
-        this.key = key;
-        this.queries = queries;
-        this.sink = sink;
-    }
-
-    /** These are no more wanted. */
-    void removed(List<Long> queries) {
-        if (run != null && queries.contains(run.query)) {
-            run = null;
+        void transitionTo(Phase next) {
+            phase = phase.transitionTo(next, this);
         }
-        next();
+
+        @Override
+        public String toString() {
+            return subscription + ", reconciliation at commit " + commit + " " + phase;
+        }
     }
+
+    private final SendContext context;
+    private final RemoteSubscriptions subscriptions;
+    private final SendLanes lanes;
+    private final SendPump pump;
+
+    /** A timer or scan whose run is no longer the current one does nothing. */
+    private @Nullable Run current;
+
+    /** The fingerprints of the OPENs that wait for the current run, by subscription id. Empty between events if no run is current. */
+    private NavigableMap<Long, Fingerprint> queuedOpens = Collections.emptyNavigableMap();
+
+    SendReconciliation(SendContext context, RemoteSubscriptions subscriptions, SendLanes lanes, SendPump pump) {
+        this.context = context;
+        this.subscriptions = subscriptions;
+        this.lanes = lanes;
+        this.pump = pump;
+    }
+
+    // ---- the remote peer's messages
 
     void on(Message.Recon message) {
-        Run now = run;
-        if (now != null && now.isSaid && message.step() instanceof Reconciling.Open(Fingerprint theirs)) {
-            RemoteSubscription next = queries.find(message.query());
-            if (next == null
-                    || !mayOpen(next.id)
-                    || (next.id == now.query && !next.isComplete)
-                    || next.opened != null) {
-                throw new ProtocolException("RECON opens query " + message.query() + " again");
+        RemoteSubscription subscription = subscriptions.find(message.query());
+        if (subscription == null || !(subscription.isReconciling() || subscription.isComplete())) {
+            throw outOfTurn(message);
+        }
+        Run run = current;
+        if (run == null) {
+            switch (message.step()) {
+                case Reconciling.Open(Fingerprint theirs) -> open(subscription, theirs);
+                case Reconciling.Plain plain -> finishWithoutComparing(subscription);
+                default -> throw outOfTurn(message);
             }
-            next.opened = theirs;
-            return;
-        }
-        if (now == null ? !mayOpen(message.query()) : now.query != message.query() || now.isWalking) {
-            throw new ProtocolException("RECON of query " + message.query() + " out of turn");
-        }
-        Reconciling step = message.step();
-        if (step instanceof Reconciling.Plain) {
-            settle(message.query(), 0, List.of());
-        } else if (step instanceof Reconciling.Open(Fingerprint theirs) && now == null) {
-            open(message.query(), theirs);
-        } else if (step instanceof Reconciling.Replies(List<Range> ranges)
-                && now != null
-                && now.reconciliation != null
-                && now.wanted.isEmpty()) {
-            answer(now, now.reconciliation, ranges);
-        } else if (step instanceof Reconciling.Want want && now != null && now.reconciliation != null) {
-            want(now, want);
+        } else if (run.subscription == subscription && run.phase.isRemoteTurn()) {
+            run.receivedMessages++;
+            switch (message.step()) {
+                case Reconciling.Replies(List<Range> theirs)
+                when run.phase == Phase.COMPARING_RANGES -> compareRanges(run, theirs);
+                case Reconciling.Want want -> collect(run, want);
+                case Reconciling.Plain plain -> finishWithoutComparing(subscription);
+                default -> throw outOfTurn(message);
+            }
+        } else if (run.phase == Phase.LOOKING_UP && message.step() instanceof Reconciling.Open(Fingerprint theirs)) {
+            enqueueOpen(run, subscription, theirs);
         } else {
-            throw new ProtocolException("RECON of query " + message.query() + " out of turn");
+            throw outOfTurn(message);
+        }
+        openQueued();
+    }
+
+    private static ProtocolException outOfTurn(Message.Recon message) {
+        return new ProtocolException("RECON of query " + message.query() + " out of turn");
+    }
+
+    /** Abandons the reconciliations of subscriptions that SUBS has removed. */
+    void cancel(List<Long> ids) {
+        if (current != null && ids.contains(current.subscription.id())) {
+            current = null;
+        }
+        if (!queuedOpens.isEmpty()) {
+            ids.forEach(queuedOpens::remove);
+            openQueued();
         }
     }
 
-    /** It begins from nothing, or is complete and is compared once more, to be sure. */
-    private boolean mayOpen(long query) {
-        RemoteSubscription wanted = queries.find(query);
-        return wanted != null && (wanted.isReconciling || wanted.isComplete);
+    // ---- opening
+
+    private void enqueueOpen(Run run, RemoteSubscription subscription, Fingerprint theirs) {
+        if (queuedOpens.containsKey(subscription.id())
+                || (subscription == run.subscription && !subscription.isComplete())) {
+            throw new ProtocolException("RECON opens query " + subscription.id() + " again");
+        }
+        if (queuedOpens.isEmpty()) {
+            queuedOpens = new TreeMap<>();
+        }
+        queuedOpens.put(subscription.id(), theirs);
     }
 
-    private boolean isTooSoon(long query) {
-        RemoteSubscription wanted = queries.find(query);
-        if (wanted == null || wanted.isReconciling) {
-            return false;
-        }
-        long nowMs = host.env().clock().monotonicMs();
-        boolean isTooSoon = !SyncThreshold.ANTI_ENTROPY_PAUSE_MS.observe(nowMs >= wanted.comparableFromMs);
-        wanted.comparableFromMs = nowMs + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value();
-        return isTooSoon;
-    }
-
-    private void open(long query, Fingerprint theirs) {
-        if (isTooSoon(query)) {
-            session.send(new Message.Recon(query, new Reconciling.Declined()));
-            return;
-        }
-        if (theirs.count() == 0) {
-            settle(query, 0, List.of());
-            return;
-        }
-        look(query, theirs);
-    }
-
-    private void look(long query, Fingerprint theirs) {
-        Published published = host.published();
-        Selection selection = Selection.of(queries.query(query), published)
-                .within(collection -> host.access().isInScope(partner, collection));
-        Run opened = new Run(query, selection, published.commitId());
-        run = opened;
-        if (selection.collections().stream().allMatch(name -> host.access().mayReadAll(partner, name))) {
-            if (theirs.equals(key.sum(selection, opened.commit))) {
-                published.close();
-                session.send(new Message.Recon(query, new Reconciling.Equal()));
-                settle(query, opened.commit, List.of());
-                return;
-            }
-            if (key.await(selection, opened.commit, () -> lookAgain(opened, theirs))) {
-                published.close();
-                return;
-            }
-        }
-        ItemSet.Builder[] found = new ItemSet.Builder[1];
-        walk(
-                opened,
-                published,
-                () -> found[0] = selection.items(
-                        published, key.hash(), document -> host.access().mayRead(partner, document)),
-                () -> compare(opened, theirs, found[0]));
-    }
-
-    /** Our other direction has walked over the same documents. */
-    private void lookAgain(Run opened, Fingerprint theirs) {
-        if (!closed && run == opened) {
-            session.event(() -> look(opened.query, theirs));
+    /** Must follow every event that can end a run. */
+    private void openQueued() {
+        while (current == null && !queuedOpens.isEmpty()) {
+            Map.Entry<Long, Fingerprint> next = queuedOpens.pollFirstEntry();
+            open(Objects.requireNonNull(subscriptions.find(next.getKey())), next.getValue());
         }
     }
 
-    private void compare(Run opened, Fingerprint theirs, ItemSet.@Nullable Builder ours) {
-        if (ours == null) {
-            say(opened, new Reconciling.Declined());
-            settle(opened.query, 0, List.of());
-            return;
-        }
-        Fingerprint own = ours.fingerprint();
-        boolean isEqual =
-                host.ablation().has(Ablation.Switch.RECONCOUNT) ? own.count() == theirs.count() : own.equals(theirs);
-        if (isEqual) {
-            say(opened, new Reconciling.Equal());
-            settle(opened.query, opened.commit, List.of());
+    private void open(RemoteSubscription subscription, Fingerprint theirs) {
+        if (subscription.isComplete() && !subscription.admitAntiEntropy(context.nowMs())) {
+            send(subscription, new Reconciling.Declined());
+        } else if (theirs.count() == 0) {
+            finishWithoutComparing(subscription);
         } else {
-            opened.isWalking = true;
-            Reconciliation[] made = new Reconciliation[1];
-            walk(opened, host.published(), () -> made[0] = new Reconciliation(ours.build(), false), () -> {
-                opened.reconciliation = made[0];
-                say(opened, new Reconciling.Ranges(made[0].open()));
-            });
+            startRun(subscription, theirs);
         }
     }
 
-    private void answer(Run now, Reconciliation reconciliation, List<Range> ranges) {
-        now.messages++;
-        if (now.messages > 2 * SyncThreshold.RECONCILIATION_ROUNDS.value()) {
-            throw new ProtocolException("RECON that does not end");
+    private void startRun(RemoteSubscription subscription, Fingerprint theirs) {
+        Access access = context.host().access();
+        RemotePeer remote = context.remote();
+        Published snapshot = context.host().published();
+        Selection selection =
+                Selection.of(subscription.query(), snapshot).within(collection -> access.isInScope(remote, collection));
+        Run run = new Run(subscription, selection, snapshot.commitId());
+        current = run;
+        if (selection.collections().stream().allMatch(collection -> access.mayReadAll(remote, collection))
+                && reuseReceiversScan(run, theirs)) {
+            snapshot.close();
+            return;
         }
+        offload(
+                run,
+                () -> Optional.ofNullable(
+                        selection.items(snapshot, context.key().hash(), key -> access.mayRead(remote, key))),
+                snapshot::close,
+                ours -> ours.ifPresentOrElse(items -> compareFingerprints(run, items, theirs), () -> decline(run)));
+    }
+
+    /**
+     * Both directions of a session often reconcile the same documents. Finishes the run if our receiver's fingerprint of them equals the
+     * remote peer's, or restarts the run after the receiver's scan if that is in progress. Returns false if the run needs its own scan.
+     */
+    private boolean reuseReceiversScan(Run run, Fingerprint theirs) {
+        if (theirs.equals(context.key().sum(run.selection, run.commit))) {
+            send(run.subscription, new Reconciling.Equal());
+            finish(run.subscription, run.commit, List.of());
+            return true;
+        }
+        return context.key()
+                .await(run.selection, run.commit, () -> continueRun(run, () -> startRun(run.subscription, theirs)));
+    }
+
+    // ---- comparing
+
+    /** The subscription selects too many documents to compare. */
+    private void decline(Run run) {
+        sendWithTimeout(run, new Reconciling.Declined());
+        finishWithoutComparing(run.subscription);
+    }
+
+    private void compareFingerprints(Run run, ItemSet.Builder items, Fingerprint theirs) {
+        Fingerprint ours = items.fingerprint();
+        if (context.isAblated(Ablation.Switch.RECONCOUNT) ? ours.count() == theirs.count() : ours.equals(theirs)) {
+            sendWithTimeout(run, new Reconciling.Equal());
+            finish(run.subscription, run.commit, List.of());
+            return;
+        }
+        offload(run, () -> new Reconciliation(items.build(), false), () -> {}, ranges -> {
+            run.transitionTo(Phase.COMPARING_RANGES);
+            run.ranges = ranges;
+            sendWithTimeout(run, new Reconciling.Ranges(ranges.open()));
+        });
+    }
+
+    private void compareRanges(Run run, List<Range> theirs) {
+        long maxMessages = 2 * SyncThreshold.RECONCILIATION_ROUNDS.value();
+        if (run.receivedMessages > maxMessages) {
+            throw new ProtocolException(
+                    "RECON of query " + run.subscription.id() + " takes more than " + maxMessages + " messages");
+        }
+        List<Range> ours;
         try {
-            say(now, new Reconciling.Ranges(reconciliation.answer(ranges)));
+            ours = Objects.requireNonNull(run.ranges).answer(theirs);
         } catch (IllegalArgumentException e) {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
+        sendWithTimeout(run, new Reconciling.Ranges(ours));
     }
 
-    private void want(Run now, Reconciling.Want want) {
-        now.messages++;
-        want.documents().forEach(document -> now.wanted.put(document.hash(), document.vector()));
-        long wantedMax = SyncThreshold.RECONCILIATION_WANTED.value() * 6 / 5;
-        if (now.wanted.size() > wantedMax) {
-            throw new ProtocolException(FaultCode.LIMIT, "RECON wants more than " + wantedMax + " documents");
+    private void collect(Run run, Reconciling.Want want) {
+        if (run.phase == Phase.COMPARING_RANGES) {
+            run.transitionTo(Phase.COLLECTING_WANTS);
+        }
+        want.documents().forEach(document -> run.wanted.put(document.hash(), document.vector()));
+        long maxWanted = SyncThreshold.RECONCILIATION_WANTED.value() * 6 / 5;
+        if (run.wanted.size() > maxWanted) {
+            throw new ProtocolException(FaultCode.LIMIT, "RECON wants more than " + maxWanted + " documents");
         }
         if (!want.isLast()) {
             return;
         }
-        if (now.wanted.isEmpty()) {
-            settle(now.query, now.commit, List.of());
+        if (run.wanted.isEmpty()) {
+            finish(run.subscription, run.commit, List.of());
             return;
         }
-        now.isWalking = true;
-        now.isSaid = true;
-        Published published = host.published();
-        List<Message.Wanted> missing = new ArrayList<>();
-        walk(
-                now,
-                published,
-                () -> now.selection.forEach(published, key.hash(), (record, hash) -> {
-                    VersionVector vector = now.wanted.get(hash);
-                    // Where the versions differ the partner's may be the newer one.
-                    if (vector != null && !record.vv().isAtMost(vector)) {
-                        missing.add(new Message.Wanted(record.key(), vector));
-                    }
-                }),
-                () -> settle(now.query, now.commit, missing));
+        run.transitionTo(Phase.LOOKING_UP);
+        Published snapshot = context.host().published();
+        offload(
+                run,
+                () -> lookUp(run, snapshot),
+                snapshot::close,
+                missing -> finish(run.subscription, run.commit, missing));
     }
 
-    private void walk(Run walked, Published published, Runnable work, Runnable then) {
-        host.env().offload().run(work, failure -> {
-            published.close();
-            if (!closed && run == walked) {
-                session.event(() -> {
-                    walked.isWalking = false;
-                    if (failure == null) {
-                        then.run();
-                    } else {
-                        session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
-                    }
-                });
+    /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
+    private List<Message.Wanted> lookUp(Run run, Published snapshot) {
+        List<Message.Wanted> missing = new ArrayList<>();
+        run.selection.forEach(snapshot, context.key().hash(), (record, hash) -> {
+            VersionVector theirs = run.wanted.get(hash);
+            // Where the versions differ, the remote peer's may be the newer one.
+            if (theirs != null && !record.vv().isAtMost(theirs)) {
+                missing.add(new Message.Wanted(record.key(), theirs));
             }
+        });
+        return missing;
+    }
+
+    // ---- finishing
+
+    /** Treats the remote peer as having nothing. A backfill then sends all that the subscription selects; anti-entropy sends nothing. */
+    private void finishWithoutComparing(RemoteSubscription subscription) {
+        finish(subscription, 0, List.of());
+    }
+
+    /** The remote peer has all that the subscription selected at the commit, except the missing documents. */
+    private void finish(RemoteSubscription subscription, long commit, List<Message.Wanted> missing) {
+        current = null;
+        SendLane lane = lanes.of(subscription);
+        missing.forEach(lane::enqueueNeeded);
+        if (!subscription.isComplete()) {
+            lane.finishReconciliation(subscription, commit);
+        }
+        pump.wake();
+    }
+
+    // ---- effects
+
+    private void send(RemoteSubscription subscription, Reconciling step) {
+        context.session().send(new Message.Recon(subscription.id(), step));
+    }
+
+    private void sendWithTimeout(Run run, Reconciling step) {
+        send(run.subscription, step);
+        int received = run.receivedMessages;
+        context.startRequestTimeout("RECON", () -> current == run && run.receivedMessages == received);
+    }
+
+    /** Does the work off the loop. Back on the loop it always calls {@code release}, and then continues the run with the result. */
+    private <T> void offload(Run run, Supplier<T> work, Runnable release, Consumer<T> then) {
+        AtomicReference<T> result = new AtomicReference<>();
+        context.host().env().offload().run(() -> result.set(work.get()), failure -> {
+            release.run();
+            continueRun(run, () -> {
+                if (failure == null) {
+                    then.accept(Objects.requireNonNull(result.get()));
+                } else {
+                    context.session().fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
+                }
+            });
         });
     }
 
-    private void say(Run now, Reconciling step) {
-        session.send(new Message.Recon(now.query, step));
-        int before = now.messages;
-        host.env()
-                .timers()
-                .after(
-                        SyncThreshold.REQUEST_TIMEOUT_MS.startTimer(),
-                        () -> session.event(() -> {
-                            if (run == now && now.messages == before && !now.isWalking) {
-                                SyncThreshold.REQUEST_TIMEOUT_MS.expired();
-                                session.fail(
-                                        FaultCode.BUSY,
-                                        "RECON was not answered within " + SyncThreshold.REQUEST_TIMEOUT_MS.value()
-                                                + " ms");
-                            }
-                        }));
-    }
-
-    private void settle(long query, long commit, List<Message.Wanted> missing) {
-        run = null;
-        sink.settled(query, commit, missing);
-        next();
-    }
-
-    /** Opens what waits; some of it is settled at once, and then this is called from within. */
-    private void next() {
-        if (isOpening) {
-            return;
+    /** Runs the step as an event of the session, unless the run was cancelled meanwhile. */
+    private void continueRun(Run run, Runnable step) {
+        if (current == run) {
+            context.session().event(() -> {
+                step.run();
+                openQueued();
+            });
         }
-        isOpening = true;
-        RemoteSubscription opened = queries.opened();
-        while (run == null && opened != null) {
-            Fingerprint theirs = Objects.requireNonNull(opened.opened);
-            opened.opened = null;
-            open(opened.id, theirs);
-            opened = queries.opened();
-        }
-        isOpening = false;
-    }
-
-    void close() {
-        closed = true;
     }
 }

@@ -2,200 +2,275 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.ScopedAccess;
+import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * One stream of entries to a partner, in CHUNKs, as far as the partner's credit goes. What the partner may not have does not get into it.
- * Loop only.
+ * The byte stream of one lane. Checks each document against our sync scopes and the remote peer's permissions, encodes its entry, and
+ * sends the bytes in CHUNKs under the peer's flow control. Credit and sequence numbers count for the whole session, so the stream outlives
+ * a backfill. Loop only.
  */
-final class SendStream implements ChangeCursor.Sink {
+final class SendStream {
+    private static final Logger log = Logs.of(SendStream.class);
+
+    enum Delivery {
+        /** The remote peer is known to lack the document. */
+        CONTENT,
+        /** A lazy peer may get the change from another sender, so it is sent only a digest. */
+        DIGEST_IF_LAZY
+    }
+
+    /** The scan had passed this document of this commit when the stream ended at this offset. */
+    private record Checkpoint(long offset, long commit, DocumentKey document) {}
+
     private final int number;
-    private final SessionContext session;
-    private final FrameWriter out;
-    private final OutwardGate gate;
-    private final RepairQueue echoes;
-    private final OutgoingSetAside setAside;
-    private final SenderStatistics tally;
-    private final SendCredit credit;
-    private final Supplier<SortedMap<String, Long>> newTags;
-    private final Ablation ablation;
-    private final int pieceBytes;
-    /** None on the live lane. */
-    private final @Nullable Checkpoints milestones;
+    private final SendContext context;
+    private final Supplier<SortedMap<String, Long>> tagChanges;
+    private final int chunkBytes;
 
+    /** The total credit. Never decreases, and {@link #sentBytes} never exceeds it. */
+    private long grantedBytes = SyncThreshold.INITIAL_CREDIT_BYTES.value();
+
+    private long sentBytes;
+    private long sentChunks;
+    private long documentsSinceCut;
+    private long bytesSinceCut;
+
+    /** The remote peer's last MODE. Only the live lane can be lazy. */
     private boolean isLazy;
-    /** Sent since the last CUT. */
-    private long documents;
 
-    private long bytes;
+    /** The checkpoints that no CHUNK has reported yet, by ascending offset. Allocated on demand. */
+    private @Nullable ArrayDeque<Checkpoint> checkpoints;
 
-    /** @param newTags what the partner does not know of the filter yet; asked for once with each piece */
-    SendStream(
-            SendCredit credit,
-            SessionContext session,
-            FrameWriter out,
-            OutwardGate gate,
-            RepairQueue echoes,
-            OutgoingSetAside setAside,
-            SenderStatistics tally,
-            Supplier<SortedMap<String, Long>> newTags,
-            Ablation ablation) {
-        this.number = credit.lane();
-        this.milestones = number == 0 ? null : new Checkpoints();
-        this.session = session;
-        this.out = out;
-        this.gate = gate;
-        this.echoes = echoes;
-        this.setAside = setAside;
-        this.tally = tally;
-        this.credit = credit;
-        this.newTags = newTags;
-        this.ablation = ablation;
-        this.pieceBytes = session.chunkBytesMax();
+    /** @param tagChanges called once for each CHUNK, which carries the result */
+    SendStream(int number, SendContext context, Supplier<SortedMap<String, Long>> tagChanges) {
+        this.number = number;
+        this.context = context;
+        this.tagChanges = tagChanges;
+        this.chunkBytes = context.session().chunkBytesMax();
     }
 
     int number() {
         return number;
     }
 
-    /** CHUNKs sent so far. */
+    private boolean isLive() {
+        return number == 0;
+    }
+
+    /** The sequence number of the last CHUNK. */
     long sequence() {
-        return credit.pieces();
+        return sentChunks;
     }
 
     void on(Message.Mode mode) {
         isLazy = mode.isLazy();
     }
 
-    /** Whether the partner gets the changes from somebody else, and needs only be told which there are. */
     boolean isLazy() {
         return isLazy;
     }
 
-    boolean maySend() {
-        return creditLeft() > 0 && !gate.isNoting();
-    }
+    // ---- entries
 
-    private long creditLeft() {
-        return ablation.has(Ablation.Switch.NOCREDIT) ? Long.MAX_VALUE : credit.left();
-    }
-
-    boolean isEmpty() {
-        return out.pending(number) == 0;
-    }
-
-    @Override
-    public boolean isFull() {
-        return out.pending(number) >= pieceBytes;
-    }
-
-    @Override
-    public void append(DocumentKey key, Record record, Known known, boolean isAwaited) {
-        // On another lane it would not be there with the next ACK.
-        boolean isEcho = number == 0 && echoes.dealtWith(key);
-        if (!gate.admits(key) && !(isEcho && ablation.has(Ablation.Switch.ECHOLEAK))) {
-            setAside.passedOver(key);
-            return;
+    /** Appends the document's delta against the base, unless the remote peer may not receive the document. */
+    void append(DocumentKey key, Record record, Known base, Delivery delivery) {
+        // Only the live lane settles a repair: the next ACK may not cover a backfill.
+        boolean isRepair = isLive() && context.repairs().markSent(key);
+        if (checkAccess(key) || (isRepair && context.isAblated(Ablation.Switch.ECHOLEAK))) {
+            write(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
+        } else {
+            context.setAside().clearSoon(key);
         }
-        write(record, known, isLazy && !isAwaited);
     }
 
-    /** Writes the entry of a document that the remote peer may have. Returns false if it is beyond the limits of the wire. */
-    boolean write(Record record, Known known, boolean isDigest) {
-        DocumentKey key = record.key();
-        Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(known);
-        SetAsideReason violation = gate.violation(key, delta, isDigest ? 0 : record.sizeBytes());
-        if (violation != null) {
-            gate.unsendable(record, violation);
+    /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */
+    private boolean checkAccess(DocumentKey key) {
+        ScopedAccess access = context.host().access();
+        RemotePeer remote = context.remote();
+        String collection = key.collection();
+        if (!access.isInScope(remote, collection) && !context.isAblated(Ablation.Switch.NOSCOPE)) {
+            if (context.statistics().countWithheldByScope(collection) == 1) {
+                log.warn(
+                        "Not sending collection {} to remote peer {}, which subscribes to it: its sync scope is {}",
+                        collection,
+                        remote.peerKey(),
+                        access.scopes().of(collection).text());
+            }
             return false;
         }
-        LaneWriter stream = out.lane(number);
-        int length = isDigest ? stream.appendDigest(key, delta.vv()) : stream.append(key, delta);
-        if (milestones != null) {
-            milestones.appended(length);
+        if (!access.mayRead(remote, key) && !context.isAblated(Ablation.Switch.NOPERM)) {
+            context.statistics().countWithheldByPermission(collection);
+            return false;
         }
-        documents++;
-        tally.sentDocument();
-        setAside.sent(key, number);
         return true;
     }
 
-    @Override
-    public void missing(DocumentKey key) {
-        if (gate.wouldAdmit(key)) {
-            setAside.missing(key);
+    /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
+    boolean write(Record record, Known base, boolean isDigest) {
+        DocumentKey key = record.key();
+        Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
+        SetAsideReason violation = EntryBounds.violation(
+                key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().takesLargeVectors());
+        if (violation != null) {
+            context.setAside().addUnsendable(record, violation);
+            return false;
+        }
+        LaneWriter writer = context.out().lane(number);
+        if (isDigest) {
+            writer.appendDigest(key, delta.vv());
         } else {
-            setAside.passedOver(key);
+            writer.append(key, delta);
         }
-        if (number == 0) {
-            echoes.dealtWith(key);
-        }
+        documentsSinceCut++;
+        context.statistics().countSentDocument();
+        context.setAside().onSent(key, number);
+        return true;
     }
 
-    /** Whether the partner must answer before more can come, even if nothing was sent. */
-    boolean needsAnswer() {
-        return number == 0 && echoes.needsAnswer();
-    }
-
-    @Override
-    public void passed(long commit, DocumentKey document) {
-        if (milestones != null) {
-            milestones.passed(commit, document);
+    /** Handles a queued document that has been evicted here. */
+    void skipMissing(DocumentKey key) {
+        if (context.mayShare(key)) {
+            context.setAside().clearIfGone(key);
+        } else {
+            context.setAside().clearSoon(key);
         }
-    }
-
-    /** The cursor goes back: what it had passed does not count. */
-    void forgetMarks() {
-        if (milestones != null) {
-            milestones.forget();
+        if (isLive()) {
+            context.repairs().markSent(key);
         }
     }
 
-    /** Sends the next piece, which needs credit. */
-    void send(Published snapshot) {
-        int length = (int) Math.min(Math.min(out.pending(number), pieceBytes), creditLeft());
-        boolean isLast = length == out.pending(number);
-        credit.sent(length);
-        bytes += length;
-        tally.sentBytes(length);
-        Message.Milestone reached = null;
-        if (milestones != null) {
-            milestones.sent(length);
-            // Behind the last piece comes a CUT, which says more.
-            reached = isLast ? null : milestones.reached(snapshot);
+    // ---- checkpoints
+
+    /**
+     * Records that the stream holds all that the backfill must send up to this document of the commit. The CHUNK that sends the last of
+     * those bytes reports the checkpoint, so the remote peer can resume there if the link breaks. The live lane has no checkpoints.
+     */
+    void checkpoint(long commit, DocumentKey document) {
+        if (isLive()) {
+            return;
         }
-        session.send(
-                new Message.Chunk(number, sequence(), snapshot.commitId(), newTags.get(), length, List.of(), reached));
+        if (checkpoints == null) {
+            checkpoints = new ArrayDeque<>();
+        }
+        long offset = sentBytes + unsentBytes();
+        if (!checkpoints.isEmpty() && checkpoints.getLast().offset() == offset) {
+            checkpoints.removeLast();
+        }
+        checkpoints.add(new Checkpoint(offset, commit, document));
     }
 
-    /** Sends all that is left; false when that has to wait, mostly for credit. */
+    void discardCheckpoints() {
+        checkpoints = null;
+    }
+
+    /** Removes the checkpoints whose bytes were all sent, and returns the last of them; null if there is none. */
+    private Message.@Nullable Milestone takeCheckpoint(Published snapshot) {
+        Checkpoint last = null;
+        while (checkpoints != null
+                && !checkpoints.isEmpty()
+                && checkpoints.element().offset() <= sentBytes) {
+            last = checkpoints.remove();
+        }
+        if (last == null) {
+            return null;
+        }
+        long readAt = snapshot.commitId();
+        return new Message.Milestone(
+                last.commit(),
+                last.document(),
+                readAt,
+                snapshot.chainTail(readAt).orElseThrow());
+    }
+
+    // ---- flow control
+
+    void on(Message.Credit credit) {
+        if (credit.total() < grantedBytes) {
+            throw new ProtocolException(
+                    "CREDIT on lane " + number + " decreases from " + grantedBytes + " to " + credit.total());
+        }
+        grantedBytes = credit.total();
+    }
+
+    /** How many more bytes the remote peer allows. */
+    long credit() {
+        return context.isAblated(Ablation.Switch.NOCREDIT) ? Long.MAX_VALUE : grantedBytes - sentBytes;
+    }
+
+    boolean maySend() {
+        return credit() > 0 && !context.setAside().isSaving();
+    }
+
+    private int unsentBytes() {
+        return context.out().pending(number);
+    }
+
+    boolean isFlushed() {
+        return unsentBytes() == 0;
+    }
+
+    /** Whether the unsent bytes fill a CHUNK. No more entries should be appended until it is sent. */
+    boolean isFull() {
+        return unsentBytes() >= chunkBytes;
+    }
+
+    void sendFullChunks(Published snapshot) {
+        while (isFull() && maySend()) {
+            sendChunk(snapshot);
+        }
+    }
+
+    /** Sends all unsent bytes. Returns false if a CUT must still wait, for credit or for the list of set-aside documents to be saved. */
     boolean flush(Published snapshot) {
-        while (!isEmpty() && maySend()) {
-            send(snapshot);
+        while (!isFlushed() && maySend()) {
+            sendChunk(snapshot);
         }
-        return isEmpty() && !gate.isNoting();
+        return isFlushed() && !context.setAside().isSaving();
     }
 
-    /** What was sent so far is closed by a CUT. */
-    void cut() {
-        tally.closed(documents, bytes);
-        setAside.cut(number);
-        documents = 0;
-        bytes = 0;
-        if (number == 0) {
-            echoes.cut();
+    private void sendChunk(Published snapshot) {
+        int unsent = unsentBytes();
+        int length = (int) Math.min(Math.min(unsent, chunkBytes), credit());
+        sentBytes += length;
+        sentChunks++;
+        bytesSinceCut += length;
+        context.statistics().countSentBytes(length);
+        // The last CHUNK needs no checkpoint, since a CUT follows it.
+        Message.Milestone checkpoint = length == unsent ? null : takeCheckpoint(snapshot);
+        context.session()
+                .send(new Message.Chunk(
+                        number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
+    }
+
+    void onCut() {
+        if (!isFlushed()) {
+            throw new AssertionError("a CUT closes lane " + number + " with " + unsentBytes() + " unsent bytes");
         }
+        context.statistics().onCut(documentsSinceCut, bytesSinceCut);
+        context.setAside().onCut(number);
+        if (isLive()) {
+            context.repairs().onCut();
+        }
+        documentsSinceCut = 0;
+        bytesSinceCut = 0;
+        discardCheckpoints();
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -8,30 +9,164 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** The unit that a supplier is making, the CUT that closed the one before, and the partner's answer to it. Loop only. */
+/**
+ * The cycle of a session's units, from CUT to ACK, and the commits that the cycle has reached. At most one CUT is unanswered. Loop only.
+ *
+ * <pre>
+ *          CUT                     NEED
+ * OPEN  -------->  AWAITING_ANSWER  ------->  RESENDING
+ *       &lt;--------                   &lt;-------
+ *          ACK                     CUT
+ * </pre>
+ */
 final class SendUnit {
-    /** The head that the partner knows of: the last CUT, or where it resumed. */
+    private enum Phase implements CheckedPhase<Phase> {
+        /** Every CUT was acknowledged. */
+        OPEN,
+        /** A CUT is unanswered. CHUNKs that are sent now belong to the next unit. */
+        AWAITING_ANSWER,
+        /** The remote peer has answered with NEED and applied nothing. The next CUT closes the same unit again. */
+        RESENDING;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case OPEN, RESENDING -> next == AWAITING_ANSWER;
+                case AWAITING_ANSWER -> next == OPEN || next == RESENDING;
+            };
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
+        }
+    }
+
+    private Phase phase = Phase.OPEN;
+
+    /** The commit of the last CUT, or of the resume token before the first CUT. Never decreases. */
     private long lastCut;
 
+    /** The commit of the last ACK, or of the resume token. Equals {@link #lastCut} while the phase is OPEN. */
+    private long acknowledged;
+
+    /** Our newest published commit. */
+    private long head;
+
+    /** Our newest commit with changes that did not come from the remote peer itself. */
+    private long lastNews;
+
     private long lastCutAtMs;
-    /** The last piece on the live lane that a CUT has closed. */
-    private long closed;
 
-    private boolean isRepeated;
-    private Message.@Nullable Cut unanswered;
-    /** How often each document was needed. */
-    private Map<DocumentKey, Integer> needs = Collections.emptyMap();
+    /** The sequence number of the live lane's last CHUNK before the last CUT. */
+    private long lastCutSequence;
 
-    private long needed;
+    // What the unit in flight completes. Until its ACK the remote peer lacks documents that are older than its last
+    // ACK.
+    private boolean closesBackfill;
+    private boolean closesReopenedCollection;
 
-    void begun(long nowMs) {
+    /** How often NEED has named each document of the unit in flight, and the sum. */
+    private Map<DocumentKey, Integer> needsByDocument = Collections.emptyMap();
+
+    private long needs;
+
+    void start(long commit, long nowMs) {
+        head = commit;
+        lastNews = commit;
         lastCutAtMs = nowMs;
     }
 
-    void resumed(long commit) {
+    /** Accepts the commit of the remote peer's resume token as acknowledged. */
+    void resumeAt(long commit) {
         lastCut = commit;
+        acknowledged = commit;
+    }
+
+    /** @param isNews false if the commit holds only what the remote peer has sent us */
+    void onCommit(long commit, boolean isNews) {
+        head = commit;
+        if (isNews) {
+            lastNews = commit;
+        }
+    }
+
+    // ---- CUT, ACK and NEED
+
+    void onCut(Message.Cut cut, boolean closesReopened, long nowMs) {
+        if (cut.commit() < lastCut) {
+            throw new AssertionError("a CUT cannot go back to commit " + cut.commit() + ": " + this);
+        }
+        phase = phase.transitionTo(Phase.AWAITING_ANSWER, this);
+        lastCut = cut.commit();
+        lastCutAtMs = nowMs;
+        lastCutSequence = cut.sequence();
+        closesBackfill |= cut.backfillLane() != 0;
+        closesReopenedCollection |= closesReopened;
+    }
+
+    void on(Message.Ack ack) {
+        requireUnansweredCut(ack);
+        if (ack.commit() != lastCut) {
+            throw new ProtocolException("ACK of " + ack.commit() + ", but the CUT was of " + lastCut);
+        }
+        phase = phase.transitionTo(Phase.OPEN, this);
+        acknowledged = lastCut;
+        closesBackfill = false;
+        closesReopenedCollection = false;
+        needsByDocument = Collections.emptyMap();
+        needs = 0;
+    }
+
+    /** @param sentDocuments how many entries the unit has carried so far, including those that were sent again */
+    void on(Message.Need need, long sentDocuments) {
+        requireUnansweredCut(need);
+        needs += need.documents().size();
+        if (needs > sentDocuments) {
+            throw new ProtocolException(
+                    FaultCode.NEED, "NEED of " + needs + " documents of a unit that has carried " + sentDocuments);
+        }
+        phase = phase.transitionTo(Phase.RESENDING, this);
+        if (needsByDocument.isEmpty()) {
+            needsByDocument = new TreeMap<>();
+        }
+        for (Message.Wanted document : need.documents()) {
+            DocumentKey key = document.key();
+            int times = needsByDocument.merge(key, 1, Integer::sum);
+            if (SyncThreshold.NEEDS_PER_DOCUMENT.isReachedBy(times)) {
+                throw new ProtocolException(
+                        FaultCode.NEED,
+                        "document " + key.id() + " in " + key.collection() + " was needed " + times
+                                + " times in one unit");
+            }
+        }
+    }
+
+    private void requireUnansweredCut(Message answer) {
+        if (phase != Phase.AWAITING_ANSWER) {
+            throw new ProtocolException(answer.label() + " without an unanswered CUT");
+        }
+    }
+
+    // ---- state
+
+    boolean isAwaitingAnswer() {
+        return phase == Phase.AWAITING_ANSWER;
+    }
+
+    /** Whether a CUT has closed a unit that is not acknowledged yet. */
+    boolean isInFlight() {
+        return phase != Phase.OPEN;
+    }
+
+    /** Whether the next CUT has something to close, given the sequence number of the live lane's last CHUNK. */
+    boolean hasContent(long liveSequence) {
+        return phase == Phase.RESENDING || liveSequence > lastCutSequence;
+    }
+
+    boolean closesReopenedCollection() {
+        return closesReopenedCollection;
     }
 
     long lastCut() {
@@ -42,74 +177,27 @@ final class SendUnit {
         return lastCutAtMs;
     }
 
-    /** Whether there is something in it, now that the live lane has carried so many pieces. */
-    boolean hasContent(long sequence) {
-        return isRepeated || sequence > closed;
-    }
-
-    boolean isUnanswered() {
-        return unanswered != null;
-    }
-
-    /** Whether a CUT has closed a unit that is not acknowledged yet. */
-    boolean isInFlight() {
-        return unanswered != null || isRepeated;
-    }
-
-    /** How long an empty unit up to this commit waits for company, 0 for no longer, negative for ever. */
-    long emptyWaitMs(long at, boolean isForeign, long nowMs) {
-        if (at == lastCut) {
-            return -1;
+    /** The commit up to which the remote peer has everything: what it has acknowledged, and later commits that came from it. */
+    long syncedUpTo() {
+        if (closesBackfill) {
+            return 0;
         }
-        SyncThreshold delay = isForeign ? SyncThreshold.EMPTY_UNIT_MS : SyncThreshold.OWN_EMPTY_UNIT_MS;
+        return lastNews <= acknowledged ? head : acknowledged;
+    }
+
+    /** How much longer the live lane batches changes; 0 or less if it may send now. */
+    long batchDelayMs(long windowMs, long nowMs) {
+        return isAwaitingAnswer() ? lastCutAtMs + windowMs - nowMs : 0;
+    }
+
+    /** How much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came from the remote peer. */
+    long heartbeatDelayMs(long nowMs) {
+        SyncThreshold delay = lastNews > lastCut ? SyncThreshold.EMPTY_UNIT_MS : SyncThreshold.OWN_EMPTY_UNIT_MS;
         return delay.isReachedBy(nowMs - lastCutAtMs) ? 0 : lastCutAtMs + delay.value() - nowMs;
     }
 
-    void cut(Message.Cut cut, long nowMs) {
-        unanswered = cut;
-        isRepeated = false;
-        closed = cut.sequence();
-        lastCut = cut.commit();
-        lastCutAtMs = nowMs;
-    }
-
-    void on(Message.Ack ack) {
-        Message.Cut cut = answered("ACK");
-        if (ack.commit() != cut.commit()) {
-            throw new ProtocolException("ACK of " + ack.commit() + ", but the CUT was of " + cut.commit());
-        }
-        unanswered = null;
-        needs = Collections.emptyMap();
-        needed = 0;
-    }
-
-    /** @param sent how many documents the unit has carried so far, those that were needed before counted again */
-    void on(Message.Need need, long sent) {
-        answered("NEED");
-        needs = needs.isEmpty() ? new TreeMap<>() : needs;
-        needed += need.documents().size();
-        if (needed > sent) {
-            throw new ProtocolException(
-                    FaultCode.NEED, "NEED of " + needed + " documents of a unit that has carried " + sent);
-        }
-        unanswered = null;
-        isRepeated = true;
-        for (Message.Wanted wanted : need.documents()) {
-            int times = needs.merge(wanted.key(), 1, Integer::sum);
-            if (SyncThreshold.NEEDS_PER_DOCUMENT.isReachedBy(times)) {
-                throw new ProtocolException(
-                        FaultCode.NEED,
-                        "document " + wanted.key().id() + " in " + wanted.key().collection() + " was needed " + times
-                                + " times in one unit");
-            }
-        }
-    }
-
-    private Message.Cut answered(String by) {
-        Message.Cut cut = unanswered;
-        if (cut == null) {
-            throw new ProtocolException(by + " without an unanswered CUT");
-        }
-        return cut;
+    @Override
+    public String toString() {
+        return "unit=" + phase + " cut=" + lastCut + " acked=" + acknowledged + " head=" + head;
     }
 }

@@ -2,11 +2,13 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.shared.SyncHost;
@@ -17,74 +19,107 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a session, seen from the end that has the changes. It sends, in the order of its own commits, every document that the
- * partner wants and may have, and closes with a CUT whenever it has nothing more: then the partner has everything up to that commit.
+ * The sending direction of one session. Handles the remote peer's messages and our own commits, and opens lanes; {@link SendPump} does the
+ * sending. The {@linkplain io.ibid.core.sync.send package description} gives an overview.
  *
- * <p>It keeps nothing per partner beyond the session. What a delta may build on is guessed from the commit up to which the partner says to
- * have everything; wrong guesses are found by the floors at the other end and come back as NEED.
+ * <p>The sender does not know which version of a document the remote peer has. It guesses the base of each delta from the commit up to
+ * which the peer has everything. The peer detects a wrong guess by the delta's floor, and answers with NEED.
  *
- * <p>Reads published snapshots only, so nothing that a power cut could take back ever leaves. Queries of which the partner has everything
- * travel on the live lane, new ones on a backfill beside it, until one CUT closes both ({@link SendLanes}). {@link SendPump} moves them. Loop
- * only.
+ * <p>The sender reads only published snapshots, so it never sends a change that a power cut could undo. Loop only.
  */
 public final class Sender {
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
-    private final RemoteSubscriptions queries;
-    /** Queries that have no lane yet. */
-    private List<RemoteSubscription> announced = new ArrayList<>(1);
+    private enum Phase implements CheckedPhase<Phase> {
+        /** Only SUBS, REFUSED and RESUME are legal. */
+        AWAITING_RESUME,
+        /** RESUME has arrived. Nothing is streamed until the units from this peer's earlier sessions have committed here. */
+        RESUMING,
+        STREAMING,
+        CLOSED,
+        CLOSED_BEFORE_RESUME;
 
-    private final SendLanes lanes;
-    private final SendPump pump;
-    private final SendReconciliation reconciliation;
-    private boolean resumed;
-    private final SendUnit unit = new SendUnit();
-    private final SendProgress progress = new SendProgress();
-    private final SenderStatistics tally = new SenderStatistics();
-    private final FilterTags tags;
-    private final Reopening reopening;
-    private final RepairQueue echoes;
-    private final OutgoingSetAside setAside;
-    private final RetainedOffers retained;
-
-    public Sender(SyncHost host, SessionContext session, RemotePeer partner, SessionKey key, FrameWriter out) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
-        this.queries = new RemoteSubscriptions(host.supplies().queries());
-        this.echoes = new RepairQueue(host.writer(), partner.storeId());
-        this.setAside = new OutgoingSetAside(host, session, partner);
-        Ablation ablation = host.ablation();
-        OutwardGate gate = new OutwardGate(host, partner, tally, setAside, this::wake);
-        this.lanes = new SendLanes(
-                partner.storeId(),
-                host.supplies().fresh(),
-                () -> new Suspects(gate, key, ablation.has(Ablation.Switch.NOHELD)),
-                credit -> new SendStream(credit, session, out, gate, echoes, setAside, tally, this::newTags, ablation));
-        this.retained = new RetainedOffers(host, session, partner, lanes, gate, setAside);
-        this.pump =
-                new SendPump(host, session, partner.storeId(), queries, lanes, retained, unit, progress, this::newTags);
-        this.reconciliation = new SendReconciliation(host, session, partner, key, queries, this::settled);
-        this.tags = new FilterTags(host.access(), partner);
-        this.reopening = new Reopening(tags, lanes, partner, ablation);
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case AWAITING_RESUME -> next == RESUMING || next == CLOSED_BEFORE_RESUME;
+                case RESUMING -> next == STREAMING || next == CLOSED;
+                case STREAMING -> next == CLOSED;
+                case CLOSED, CLOSED_BEFORE_RESUME -> false;
+            };
+        }
     }
 
-    // ---- what the partner says
+    private final SyncHost host;
+    private final SessionContext session;
+    private final RemotePeer remote;
+    private final SendContext context;
+    private final RemoteSubscriptions subscriptions;
+    private final SendLanes lanes;
+    private final SendUnit unit = new SendUnit();
+    private final RetainedOffers retained;
+    private final SendReconciliation reconciliation;
+    private final SendPump pump;
+
+    private Phase phase = Phase.AWAITING_RESUME;
+
+    public Sender(SyncHost host, SessionContext session, RemotePeer remote, SessionKey key, FrameWriter out) {
+        this.host = host;
+        this.session = session;
+        this.remote = remote;
+        this.context = new SendContext(
+                host,
+                session,
+                remote,
+                key,
+                out,
+                new FilterTags(host.access(), remote),
+                new RemoteEvictions(),
+                new RepairQueue(host.writer(), remote.storeId()),
+                new OutgoingSetAside(host, session, remote, this::wake),
+                new SenderStatistics());
+        this.subscriptions = new RemoteSubscriptions(context);
+        this.lanes = new SendLanes(context);
+        this.retained = new RetainedOffers(context, lanes);
+        this.pump = new SendPump(context, subscriptions, lanes, unit, retained);
+        this.reconciliation = new SendReconciliation(context, subscriptions, lanes, pump);
+    }
+
+    private void transitionTo(Phase next) {
+        phase = phase.transitionTo(next, "sender to " + remote.peerKey() + " " + this);
+    }
+
+    /** Whether RESUME has arrived. Stays true after the session has ended. */
+    public boolean isResumed() {
+        return phase != Phase.AWAITING_RESUME && phase != Phase.CLOSED_BEFORE_RESUME;
+    }
+
+    private void requireResumed(Message message) {
+        if (!isResumed()) {
+            throw new ProtocolException(message.label() + " before RESUME");
+        }
+    }
+
+    /** Stops sending. Nothing is saved, not even of an unfinished backfill: the remote peer's next RESUME states where to continue. */
+    public void close() {
+        if (phase != Phase.CLOSED && phase != Phase.CLOSED_BEFORE_RESUME) {
+            transitionTo(isResumed() ? Phase.CLOSED : Phase.CLOSED_BEFORE_RESUME);
+            pump.close();
+        }
+    }
+
+    // ---- SUBS and RESUME
 
     public void on(Message.Subs subs) {
-        try (Published published = host.published()) {
-            announced.addAll(queries.revise(subs, partner, tags, host.routing(), published));
-            announced.removeIf(wanted -> subs.removed().contains(wanted.id));
-            lanes.removed(subs.removed());
-            reconciliation.removed(subs.removed());
-            if (resumed && !announced.isEmpty()) {
-                open(published);
-                retained.interestChanged(unit.isInFlight());
+        try (Published snapshot = host.published()) {
+            subscriptions.revise(subs, snapshot);
+            lanes.removeSubscriptions(subs.removed());
+            reconciliation.cancel(subs.removed());
+            if (isResumed() && !subscriptions.withoutLane().isEmpty()) {
+                openLaneForNewSubscriptions(snapshot);
+                retained.restart(unit.isInFlight());
             }
         }
         pump.wake();
@@ -92,202 +127,198 @@ public final class Sender {
     }
 
     public void on(Message.Resume resume) {
-        if (resumed || queries.revision() == 0) {
-            throw new ProtocolException(resumed ? "a second RESUME" : "RESUME before SUBS");
+        if (isResumed() || subscriptions.revision() == 0) {
+            throw new ProtocolException(isResumed() ? "a second RESUME" : "RESUME before SUBS");
         }
-        resumed = true;
-        unit.begun(host.env().clock().monotonicMs());
-        try (Published published = host.published()) {
-            progress.begun(published.commitId());
-            Message.Reset reset = Resumption.refusal(resume, announced, tags, published, host.ablation());
-            if (setAside.resume() && resume.commit() > 0) {
-                reset = new Message.Reset(reset == null ? Message.Reset.Reason.ECHO : reset.reason(), List.of());
+        transitionTo(Phase.RESUMING);
+        try (Published snapshot = host.published()) {
+            unit.start(snapshot.commitId(), context.nowMs());
+            applyToken(resume, snapshot);
+            SendLane reopened = reopenCollections();
+            if (!context.isAblated(Ablation.Switch.ECHOMEM)) {
+                loadRepairs();
             }
-            if (reset != null) {
-                session.send(reset);
-            }
-            if (reset != null && reset.collections().isEmpty()) {
-                if (Resumption.provesRestore(reset.reason())) {
-                    host.forked("its partner " + partner.peerKey() + " has seen commits that it has not");
+            resume.forgotten().forEach(lanes::enqueueEvicted);
+            if (remote.takesLanes()) {
+                openLane(lanes.live(), snapshot);
+                if (reopened != null) {
+                    openLane(reopened, snapshot);
                 }
-                announced.forEach(wanted -> wanted.restart(published.commitId()));
-            } else if (resume.commit() > 0) {
-                goOn(resume, reset == null ? List.of() : reset.collections());
+                resumeBackfills(resume.unfinished(), snapshot);
             }
-            reopening.look();
-            if (!host.ablation().has(Ablation.Switch.ECHOMEM)) {
-                loadOwed();
-            }
-            resume.forgotten().forEach(lanes::forgotten);
-            if (partner.takesLanes()) {
-                announce(lanes.live(), published);
-                announceReopened(published);
-                carryOn(resume.unfinished(), published);
-            }
-            if (!partner.takesLanes() || !announced.isEmpty()) {
-                open(published);
+            if (!remote.takesLanes() || !subscriptions.withoutLane().isEmpty()) {
+                openLaneForNewSubscriptions(snapshot);
             }
         }
-        setAside.retries(lanes::concern).forEach(lanes.live().cursor()::retry);
-        tellAcknowledged();
-        pump.begin();
-    }
-
-    /** The partner's token is good: what it covers is live, but for queries on the collections that were refused. */
-    private void goOn(Message.Resume resume, List<String> refused) {
-        List<RemoteSubscription> covered = new ArrayList<>();
-        for (long id : resume.queries()) {
-            RemoteSubscription wanted = announced.stream()
-                    .filter(one -> one.id == id)
-                    .findFirst()
-                    .orElseThrow(() -> new ProtocolException("RESUME with the unknown query " + id));
-            if (wanted.query == null || !refused.contains(wanted.query.collection())) {
-                announced.remove(wanted);
-                wanted.resume(resume.commit());
-                covered.add(wanted);
-            }
+        context.setAside().startRetries(lanes::covers).forEach(lanes.live()::enqueueRetry);
+        reportProgress();
+        // The peer may have evicted documents of units that we are still applying from its earlier sessions.
+        // It treats our first CUT as confirmation that we handled those evictions, so the units must commit first.
+        if (host.downloads().isApplying(remote.storeId())) {
+            host.writer().submit(head -> Change.NOTHING, afterEarlierUnits -> session.event(this::startStreaming));
+        } else {
+            startStreaming();
         }
-        lanes.live().interest().addAll(covered);
-        unit.resumed(resume.commit());
-        progress.acknowledged(resume.commit());
-        tags.resume(resume.tags());
     }
 
-    /** Gives the queries without a lane one of their own, or where the partner knows of none, the only one. */
-    private void open(Published published) {
-        SendLane lane = partner.takesLanes() ? lanes.backfill() : lanes.live();
-        lane.interest().addAll(announced);
-        announced = new ArrayList<>();
-        announce(lane, published);
+    private void startStreaming() {
+        if (phase == Phase.CLOSED) {
+            return; // the link broke while we answered RESUME
+        }
+        try (Published snapshot = host.published()) {
+            subscriptions.distrustOriginsUpTo(snapshot.commitId());
+        }
+        transitionTo(Phase.STREAMING);
+        pump.start();
     }
 
-    /** Downloads that broke off go on where they were, each on a lane of its own. */
-    private void carryOn(List<Message.Unfinished> downloads, Published published) {
-        for (int i = 0; i < downloads.size(); i++) {
-            Message.Unfinished download = downloads.get(i);
-            List<RemoteSubscription> wanted = announced.stream()
-                    .filter(query -> download.queries().contains(query.id))
+    /** Puts the subscriptions that the resume token covers on the live lane. Sends RESET if the token is invalid, wholly or in part. */
+    private void applyToken(Message.Resume resume, Published snapshot) {
+        Message.Reset reset =
+                Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot, host.ablation());
+        boolean mustReconcile = context.setAside().onResume();
+        if (mustReconcile && resume.commit() > 0) {
+            reset = new Message.Reset(reset == null ? Message.Reset.Reason.ECHO : reset.reason(), List.of());
+        }
+        if (reset != null) {
+            session.send(reset);
+        }
+        if (reset != null && reset.collections().isEmpty()) {
+            if (Resumption.provesRestore(reset.reason())) {
+                host.storeIdRenewal()
+                        .request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
+            }
+            subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
+        } else if (resume.commit() > 0) {
+            List<String> resetCollections = reset == null ? List.of() : reset.collections();
+            lanes.live().subscriptions().addAll(subscriptions.resume(resume, resetCollections));
+            unit.resumeAt(resume.commit());
+            context.tags().resume(resume.tags());
+        }
+    }
+
+    /**
+     * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the remote peer offers.
+     * The subscriptions of a backfill that cannot be resumed stay without a lane, and start like new ones.
+     */
+    private void resumeBackfills(List<Message.Unfinished> offered, Published snapshot) {
+        for (int i = 0; i < offered.size(); i++) {
+            Message.Unfinished backfill = offered.get(i);
+            List<RemoteSubscription> members = subscriptions.withoutLane().stream()
+                    .filter(subscription -> backfill.queries().contains(subscription.id()))
                     .toList();
-            if (wanted.size() == download.queries().size()
-                    && Resumption.mayCarryOn(download, wanted, tags, published, host.ablation())
-                    && canReportEvictions(published)) {
-                announced.removeAll(wanted);
-                SendLane lane = lanes.backfill();
-                lane.carryOn(wanted, download);
-                announce(lane, List.of(), i + 1, download.reached().commit(), published);
+            if (members.size() == backfill.queries().size()
+                    && Resumption.mayResumeBackfill(backfill, members, context.tags(), snapshot, host.ablation())
+                    && canReportEvictions(snapshot)) {
+                SendLane lane = lanes.allocateBackfill();
+                lane.resumeBackfill(members, backfill);
+                sendResumeOk(lane, List.of(), i + 1, backfill.reached().commit(), snapshot);
             }
         }
     }
 
     /**
-     * Whether this side can name all evictions that an interrupted download may contain. The remote peer would never send back one that
-     * is left out. A server with a resume token resumes downloads regardless: its devices rely on that over bad links.
+     * Whether this side can name all evictions that an interrupted backfill may contain. The remote peer would never send back one that
+     * is left out. A server with a resume token resumes backfills regardless: its devices rely on that over bad links.
      */
-    private boolean canReportEvictions(Published published) {
-        return !SyncThreshold.RESUME_EVICTIONS.isExceededBy(published.image().evictions())
-                || (host.config().isServer() && published.token(partner.storeId()) != null);
+    private boolean canReportEvictions(Published snapshot) {
+        return !SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions())
+                || (host.config().isServer() && snapshot.token(remote.storeId()) != null);
     }
 
-    /** Opens the lane, and lets the partner say what it has of the queries that begin from nothing. */
-    private void announce(SendLane lane, Published published) {
-        LaneSubscriptions interest = lane.interest();
-        List<Long> begun = published.commitId() > 0 ? interest.begun() : List.of();
-        long from = interest.size() == 0 ? unit.lastCut() : Math.min(interest.since(), published.commitId());
-        // Documents that the complete queries have brought are stepped over on the way back.
-        lane.moveBackTo(from);
-        announce(lane, begun, 0, from, published);
+    // ---- opening lanes
+
+    /** New subscriptions get a backfill lane, or share the live lane if the remote peer supports no other. */
+    private void openLaneForNewSubscriptions(Published snapshot) {
+        SendLane lane = remote.takesLanes() ? lanes.allocateBackfill() : lanes.live();
+        lane.subscriptions().addAll(subscriptions.withoutLane());
+        openLane(lane, snapshot);
     }
 
-    private void announce(SendLane lane, List<Long> begun, int unfinished, long from, Published published) {
-        LaneSubscriptions interest = lane.interest();
-        boolean isEmpty = interest.size() == 0;
+    /** Rescans the collections whose sync scope has opened. Returns the backfill lane that must be opened for them, if any. */
+    private @Nullable SendLane reopenCollections() {
+        List<String> opened = context.tags().takeOpenedCollections();
+        return context.isAblated(Ablation.Switch.NOTAG) ? null : lanes.reopen(opened);
+    }
+
+    /** Rewinds the lane to the subscription that is furthest behind, and announces the lane to the remote peer. */
+    private void openLane(SendLane lane, Published snapshot) {
+        long head = snapshot.commitId();
+        LaneSubscriptions members = lane.subscriptions();
+        List<Long> toReconcile = members.startBackfills(head);
+        long from = members.isEmpty() ? unit.lastCut() : Math.min(members.since(), head);
+        // The scan skips the documents that the lane's other subscriptions have delivered already.
+        lane.rewindTo(from);
+        sendResumeOk(lane, toReconcile, 0, from, snapshot);
+    }
+
+    /**
+     * @param toReconcile the subscriptions for which the remote peer must open a reconciliation
+     * @param resumedBackfill which backfill of RESUME the lane continues, from 1; 0 for none
+     */
+    private void sendResumeOk(
+            SendLane lane, List<Long> toReconcile, int resumedBackfill, long from, Published snapshot) {
+        LaneSubscriptions members = lane.subscriptions();
         if (unit.lastCut() == 0) {
-            lane.cursor()
-                    .beginWithTombstonesFrom(
-                            partner.keepsTombstonesFrom(host.env().clock().wallMs()));
+            lane.skipTombstonesBefore(
+                    remote.keepsTombstonesFrom(host.env().clock().wallMs()));
         }
-        BacklogEstimate.Place place =
-                begun.isEmpty() ? lane.cursor().place() : new BacklogEstimate.Place(interest.collections(), 0, null);
-        BacklogEstimate waiting =
-                isEmpty ? BacklogEstimate.NOTHING : BacklogEstimate.estimate(published, place, partner.storeId());
-        List<Long> returning = new ArrayList<>(lane.number() == 0 ? List.of() : interest.ids());
-        returning.removeAll(begun);
+        BacklogEstimate.Position start =
+                toReconcile.isEmpty() ? lane.position() : new BacklogEstimate.Position(members.collections(), 0, null);
+        BacklogEstimate backlog = members.isEmpty()
+                ? BacklogEstimate.NOTHING
+                : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId());
+        List<Long> others = new ArrayList<>(lane == lanes.live() ? List.of() : members.ids());
+        others.removeAll(toReconcile);
         session.send(new Message.ResumeOk(
-                queries.revision(),
+                subscriptions.revision(),
                 lane.number(),
-                begun,
-                returning,
-                unfinished,
+                toReconcile,
+                others,
+                resumedBackfill,
                 from,
-                waiting.documents(),
-                waiting.bytes()));
+                backlog.documents(),
+                backlog.bytes()));
     }
 
-    public void on(Message.Recon step) {
-        requireResumed("RECON");
-        reconciliation.on(step);
-    }
-
-    /** It is known what the partner has of a query. */
-    private void settled(long query, long commit, List<Message.Wanted> missing) {
-        SendLane lane = lanes.of(query);
-        missing.forEach(wanted -> lane.cursor().needed(wanted.key(), wanted.vector()));
-        if (!queries.isComplete(query)) {
-            lane.settled(query, commit);
-        }
-        pump.wake();
-    }
-
-    /** The partner may have forgotten that these documents were deleted: it gets them, so that whoever knows better can tell it. */
-    public void offer(List<DocumentKey> documents) {
-        if (!documents.isEmpty()) {
-            host.writer().submit(head -> head.owe(partner.storeId(), documents), ignored -> {});
-            documents.forEach(this::owe);
-            pump.wake();
-        }
-    }
-
-    /** Where the partner is on each lane, for the status rows; nothing when it wants nothing, or has not said what. */
-    public List<BacklogEstimate.Place> places() {
-        return resumed ? lanes.places() : List.of();
-    }
+    // ---- the remote peer's other messages
 
     public void on(Message.Ack ack) {
         unit.on(ack);
-        tally.acknowledged();
-        progress.acknowledged(ack.commit());
-        setAside.acknowledged(lanes.backfills().isEmpty());
-        retained.acknowledged();
-        if (echoes.acknowledged()) {
-            loadOwed();
+        context.statistics().onAck();
+        context.setAside().onAck(!lanes.hasBackfill());
+        retained.onAck();
+        if (context.repairs().onAck()) {
+            loadRepairs();
         }
-        tellAcknowledged();
+        reportProgress();
+        pump.wake();
+    }
+
+    public void on(Message.Need need) {
+        unit.on(need, context.statistics().unacknowledgedDocuments());
+        retained.on(need);
+        need.documents().forEach(lanes.live()::enqueueNeeded);
         pump.wake();
     }
 
     public void on(Message.Refused refused) {
-        if (resumed) {
+        if (isResumed()) {
             retained.on(refused);
-            setAside.on(refused, unit.lastCut()).forEach(lanes.live().cursor()::retry);
+            context.setAside().on(refused, unit.lastCut()).forEach(lanes.live()::enqueueRetry);
             pump.wake();
         } else {
-            setAside.stated(refused.report());
+            context.setAside().setStatedReport(refused.report());
         }
     }
 
-    public void on(Message.Need need) {
-        unit.on(need, tally.unacknowledgedDocuments());
-        retained.on(need);
-        need.documents().forEach(wanted -> lanes.live().cursor().needed(wanted.key(), wanted.vector()));
-        pump.wake();
-    }
-
     public void on(Message.Forget forget) {
-        requireResumed("FORGET");
-        lanes.on(forget);
+        requireResumed(forget);
+        context.evictions().advanceTo(forget.number());
+        forget.documents().forEach(lanes::enqueueEvicted);
         retained.on(forget);
         if (SyncThreshold.QUEUED_EVICTIONS.isExceededBy(lanes.queuedEvictions())) {
-            // No CUT has confirmed them, so the remote peer starts its next session by comparing what it has.
+            // No CUT has confirmed these evictions, so the remote peer starts its next session with a reconciliation.
             session.fail(
                     FaultCode.BUSY,
                     "reconnecting to compare: more than " + SyncThreshold.QUEUED_EVICTIONS.value()
@@ -296,167 +327,176 @@ public final class Sender {
         pump.wake();
     }
 
-    /** The partner gets the changes from somebody else too, or needs them from here after all. */
     public void on(Message.Mode mode) {
-        requireResumed("MODE");
+        requireResumed(mode);
         lanes.live().stream().on(mode);
     }
 
-    public void on(Message.Credit more) {
-        requireResumed("CREDIT");
-        lanes.on(more);
+    public void on(Message.Credit credit) {
+        requireResumed(credit);
+        lanes.on(credit);
         pump.wake();
     }
 
-    public void on(Message.Held answer) {
-        requireResumed("HELD");
-        pump.on(answer);
+    public void on(Message.Recon recon) {
+        requireResumed(recon);
+        reconciliation.on(recon);
     }
 
-    private void requireResumed(String what) {
-        if (!resumed) {
-            throw new ProtocolException(what + " before RESUME");
-        }
+    public void on(Message.Held held) {
+        requireResumed(held);
+        pump.on(held);
     }
 
-    public boolean isResumed() {
-        return resumed;
-    }
+    // ---- local events
 
-    /** The partner has what it may have up to this commit, or will be asked about it when it resumes. */
-    public long deliveredUpTo() {
-        if (!resumed) {
-            return Long.MAX_VALUE;
-        }
-        boolean isReoffering = progress.isReoffering()
-                || lanes.all().stream().anyMatch(lane -> lane.interest().isReopened());
-        return isReoffering ? -1 : reached();
-    }
-
-    /** Nothing of the commits up to this one is on its way to the partner any more. */
-    public long arrivedUpTo() {
-        return resumed && lanes.backfills().isEmpty() && tally.unacknowledgedDocuments() == 0
-                ? Long.MAX_VALUE
-                : reached();
-    }
-
-    /** The filter has changed. What it keeps away now is kept away from the next chunk on; what it lets through now is gone through again. */
-    public void filterChanged() {
-        if (resumed) {
-            retained.interestChanged(unit.isInFlight());
-            reopening.look();
-            try (Published published = host.published()) {
-                announceReopened(published);
-            }
-            pump.wake();
-        }
-    }
-
-    private void announceReopened(Published published) {
-        SendLane lane = reopening.take();
-        if (lane != null) {
-            announce(lane, published);
-        }
-    }
-
-    // ---- what happens here
-
-    /** A commit was published. */
+    /** Handles a published commit. */
     public void onCommit(Commit commit) {
-        if (!resumed) {
+        if (!isResumed()) {
             return;
         }
-        setAside.announce();
-        boolean isFromPartner = partner.storeId().equals(commit.origin());
-        if (isFromPartner) {
-            commit.echoes().forEach(this::owe);
+        context.setAside().announceChanges();
+        boolean isFromRemote = remote.storeId().equals(commit.origin());
+        if (isFromRemote) {
+            commit.echoes().forEach(this::enqueueRepair);
         }
-        progress.published(commit.id(), !isFromPartner || !commit.echoes().isEmpty());
-        tellAcknowledged();
+        unit.onCommit(commit.id(), !isFromRemote || !commit.echoes().isEmpty());
+        reportProgress();
         if (commit.evicts()) {
-            retained.evicted();
+            retained.onEviction();
         }
         pump.onCommit(commit);
     }
 
-    private void tellAcknowledged() {
-        long reached = reached();
-        boolean isDelivered = deliveredUpTo() >= reached;
-        host.acknowledged(partner, reached, isDelivered);
-        // Without lanes, the live lane also holds the queries that are not complete.
-        if (isDelivered && reached > 0 && partner.takesLanes()) {
-            host.deliveries()
-                    .acknowledged(
-                            partner, reached, readable(lanes.live().interest().selection()));
+    /** Handles a change of our sync scopes. A scope that closes applies from the next CHUNK. One that opens causes a rescan. */
+    public void onFilterChanged() {
+        if (!isResumed()) {
+            return;
         }
-    }
-
-    /** The result outlives the session, so it must not capture {@code this}. */
-    private Predicate<Record> readable(Predicate<Record> selected) {
-        Access access = host.access();
-        RemotePeer reader = partner;
-        return record -> selected.test(record) && access.mayRead(reader, record.key());
-    }
-
-    /** The partner has everything up to this commit that it wants and may have. A backfill may bring something of any commit. */
-    private long reached() {
-        return lanes.backfills().isEmpty() ? progress.reached() : 0;
-    }
-
-    private void owe(DocumentKey key) {
-        if (!host.ablation().has(Ablation.Switch.NOECHO) && echoes.add(key)) {
-            lanes.live().cursor().owed(key);
-        }
-    }
-
-    private void loadOwed() {
-        echoes.load(found -> session.event(() -> {
-            found.forEach(this::owe);
-            pump.wake();
-        }));
-    }
-
-    /** The partner has sent older versions of these documents than ours. */
-    public void owe(List<Message.Wanted> behind) {
-        if (resumed && !behind.isEmpty() && !host.ablation().has(Ablation.Switch.NOECHO)) {
-            for (Message.Wanted wanted : behind) {
-                if (lanes.live().stream().isLazy()) {
-                    owe(wanted.key());
-                } else if (echoes.add(wanted.key())) {
-                    lanes.live().cursor().needed(wanted.key(), wanted.vector());
-                }
+        retained.restart(unit.isInFlight());
+        SendLane reopened = reopenCollections();
+        if (reopened != null) {
+            try (Published snapshot = host.published()) {
+                openLane(reopened, snapshot);
             }
-            pump.wake();
         }
+        pump.wake();
     }
 
-    public void close() {
-        pump.close();
-        reconciliation.close();
+    /** Called when the link has sent all that was queued. */
+    public void onDrained() {
+        pump.onDrained();
     }
 
-    /** What the partner does not know of the filter yet; from now on it does. */
-    private SortedMap<String, Long> newTags() {
-        return tags.tell(lanes::concern);
-    }
-
-    /** Whether nothing is under way, and has not been for a while. */
-    public boolean isQuiet() {
-        return pump.isQuiet();
-    }
-
-    /** Something that held units up has ended. */
+    /** Called when something that blocked sending has ended. */
     public void wake() {
         pump.wake();
     }
 
-    /** The link has sent all that waited. */
-    public void drained() {
-        pump.drained();
+    // ---- repairs
+
+    /** Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that version. */
+    public void enqueueRepairs(List<Message.Wanted> outdated) {
+        if (!isResumed() || outdated.isEmpty() || context.isAblated(Ablation.Switch.NOECHO)) {
+            return;
+        }
+        for (Message.Wanted document : outdated) {
+            if (lanes.live().stream().isLazy()) {
+                enqueueRepair(document.key());
+            } else if (context.repairs().add(document.key())) {
+                lanes.live().enqueueNeeded(document);
+            }
+        }
+        pump.wake();
     }
 
-    public SenderStatistics tally() {
-        tally.passedOver = lanes.passedOver();
-        return tally;
+    /**
+     * Sends documents that a reconciliation found only here, whatever the remote peer subscribes to. The peer may have purged their
+     * tombstones, and a third peer that still has those can then delete the documents again.
+     */
+    public void enqueueSurplus(List<DocumentKey> documents) {
+        if (!documents.isEmpty()) {
+            host.writer().submit(head -> head.owe(remote.storeId(), documents), ignored -> {});
+            documents.forEach(this::enqueueRepair);
+            pump.wake();
+        }
+    }
+
+    private void loadRepairs() {
+        context.repairs()
+                .load(documents -> session.event(() -> {
+                    documents.forEach(this::enqueueRepair);
+                    pump.wake();
+                }));
+    }
+
+    private void enqueueRepair(DocumentKey key) {
+        if (!context.isAblated(Ablation.Switch.NOECHO) && context.repairs().add(key)) {
+            lanes.live().enqueueStale(key);
+        }
+    }
+
+    // ---- the remote peer's progress
+
+    /** The commit up to which the remote peer has all that it subscribes to. 0 during a backfill, which may send documents of any commit. */
+    private long syncedUpTo() {
+        return lanes.hasBackfill() ? 0 : unit.syncedUpTo();
+    }
+
+    /**
+     * The commit up to which the remote peer has all that it may read; -1 while a reopened collection is sent again. Unlimited before
+     * RESUME, because the peer's position is checked when it resumes.
+     */
+    public long deliveredUpTo() {
+        if (!isResumed()) {
+            return Long.MAX_VALUE;
+        }
+        return unit.closesReopenedCollection() || lanes.hasReopenedCollection() ? -1 : syncedUpTo();
+    }
+
+    /** The commit up to which none of our changes is in flight to the remote peer. */
+    public long arrivedUpTo() {
+        boolean isIdle =
+                isResumed() && !lanes.hasBackfill() && context.statistics().unacknowledgedDocuments() == 0;
+        return isIdle ? Long.MAX_VALUE : syncedUpTo();
+    }
+
+    private void reportProgress() {
+        long synced = syncedUpTo();
+        boolean isDelivered = deliveredUpTo() >= synced;
+        host.progress(remote).acknowledge(remote, synced, isDelivered);
+        // Without lanes, the live lane also holds the subscriptions that are not complete.
+        if (isDelivered && synced > 0 && remote.takesLanes()) {
+            Predicate<Record> selected = lanes.live().subscriptions().selection();
+            host.deliveries().acknowledged(remote, synced, readable(selected, host.access(), remote));
+        }
+    }
+
+    /** Static because the result outlives the session, and must not keep the sender in memory. */
+    private static Predicate<Record> readable(Predicate<Record> selected, Access access, RemotePeer reader) {
+        return record -> selected.test(record) && access.mayRead(reader, record.key());
+    }
+
+    // ---- status
+
+    /** The scan position of each lane that has subscriptions. */
+    public List<BacklogEstimate.Position> positions() {
+        return isResumed() ? lanes.positions() : List.of();
+    }
+
+    /** Whether no entry is partly sent and no CUT was sent lately, so that the session may reset its dictionaries. */
+    public boolean isQuiet() {
+        return lanes.areFlushed()
+                && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(context.nowMs() - unit.lastCutAtMs());
+    }
+
+    public SenderStatistics statistics() {
+        return context.statistics();
+    }
+
+    /** For example {@code STREAMING unit=OPEN cut=41 acked=41 head=42 lanes=[0: at=41 queued=0 credit=65000] subscriptions={LIVE=2}}. */
+    @Override
+    public String toString() {
+        return phase + " " + unit + " lanes=" + lanes.all() + " subscriptions=" + subscriptions;
     }
 }

@@ -4,88 +4,95 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a supplier has sent and withheld in one session, for the status rows. Loop only. */
+/** Counts what a sender has in flight and what it has withheld in one session, for the status rows. Loop only. */
 public final class SenderStatistics {
-    /** What was sent and is not acknowledged. */
-    private long documents;
-
-    private long bytes;
-    /** The part of it that the unanswered CUT has closed. */
-    private long closedDocuments;
-
-    private long closedBytes;
-    /** By collection. */
-    private SortedMap<String, Withheld> withheld = Collections.emptySortedMap();
-
-    /** Documents that no subscription of the partner selects. */
-    public long passedOver;
-
-    /** Documents of one collection that were kept away. */
+    /** The withheld documents of one collection. */
     private static final class Withheld {
-        long byScope;
-        long byPermission;
+        private long byScope;
+        private long byPermission;
     }
 
-    private Withheld of(String collection) {
-        withheld = withheld.isEmpty() ? new TreeMap<>() : withheld;
-        return withheld.computeIfAbsent(collection, name -> new Withheld());
+    private long unacknowledgedDocuments;
+    private long unacknowledgedBytes;
+
+    // The part of those that a CUT has closed, and that the next ACK therefore covers.
+    private long closedDocuments;
+    private long closedBytes;
+
+    private SortedMap<String, Withheld> withheldByCollection = Collections.emptySortedMap();
+    private long withheldBySubscription;
+
+    void countSentDocument() {
+        unacknowledgedDocuments++;
     }
 
-    /** One more document of the collection was kept away by its scope; true for the first one. */
-    boolean withheldByScope(String collection) {
-        Withheld some = of(collection);
-        some.byScope++;
-        return some.byScope == 1;
+    void countSentBytes(int bytes) {
+        unacknowledgedBytes += bytes;
     }
 
-    /** One more document of the collection that the partner may not read. */
-    void withheldByPermission(String collection) {
-        of(collection).byPermission++;
+    /** Called for each lane that a CUT closes, with what the lane has sent since its last CUT. */
+    void onCut(long documents, long bytes) {
+        closedDocuments += documents;
+        closedBytes += bytes;
     }
 
-    /** The holes in what the partner gets, by collection: each may delay documents that depend on them, none corrupts one. */
-    public SortedMap<String, Long> gaps() {
-        SortedMap<String, Long> gaps = new TreeMap<>();
-        withheld.forEach((collection, some) -> gaps.put(collection, some.byScope + some.byPermission));
-        return gaps;
-    }
-
-    public long withheldByPermission() {
-        return withheld.values().stream().mapToLong(some -> some.byPermission).sum();
-    }
-
-    public long withheldByScope() {
-        return withheld.values().stream().mapToLong(some -> some.byScope).sum();
-    }
-
-    void sentDocument() {
-        documents++;
-    }
-
-    void sentBytes(int some) {
-        bytes += some;
-    }
-
-    /** A CUT closes so much of it. */
-    void closed(long someDocuments, long someBytes) {
-        closedDocuments += someDocuments;
-        closedBytes += someBytes;
-    }
-
-    void acknowledged() {
-        documents -= closedDocuments;
-        bytes -= closedBytes;
+    void onAck() {
+        unacknowledgedDocuments -= closedDocuments;
+        unacknowledgedBytes -= closedBytes;
         closedDocuments = 0;
         closedBytes = 0;
     }
 
-    /** Documents that were sent and are not acknowledged yet. */
-    public long unacknowledgedDocuments() {
-        return documents;
+    /** Returns the collection's new count. */
+    long countWithheldByScope(String collection) {
+        return ++withheld(collection).byScope;
     }
 
-    /** Bytes of changes that were sent and are not acknowledged yet. */
+    void countWithheldByPermission(String collection) {
+        withheld(collection).byPermission++;
+    }
+
+    void countWithheldBySubscription() {
+        withheldBySubscription++;
+    }
+
+    private Withheld withheld(String collection) {
+        if (withheldByCollection.isEmpty()) {
+            withheldByCollection = new TreeMap<>();
+        }
+        return withheldByCollection.computeIfAbsent(collection, name -> new Withheld());
+    }
+
+    public long unacknowledgedDocuments() {
+        return unacknowledgedDocuments;
+    }
+
     public long unacknowledgedBytes() {
-        return bytes;
+        return unacknowledgedBytes;
+    }
+
+    public long withheldByScope() {
+        return withheldByCollection.values().stream()
+                .mapToLong(withheld -> withheld.byScope)
+                .sum();
+    }
+
+    public long withheldByPermission() {
+        return withheldByCollection.values().stream()
+                .mapToLong(withheld -> withheld.byPermission)
+                .sum();
+    }
+
+    /** Changed documents that no subscription selects, and tombstones that are too old for the remote peer. */
+    public long withheldBySubscription() {
+        return withheldBySubscription;
+    }
+
+    /** The documents withheld by scope or permission, by collection. A gap may delay documents that depend on it, but corrupts none. */
+    public SortedMap<String, Long> gaps() {
+        SortedMap<String, Long> gaps = new TreeMap<>();
+        withheldByCollection.forEach(
+                (collection, withheld) -> gaps.put(collection, withheld.byScope + withheld.byPermission));
+        return gaps;
     }
 }

@@ -1,9 +1,42 @@
 /**
- * The direction that sends: what the partner wants, in the order of our commits.
+ * The sending direction of a session. It sends every document that the remote peer subscribes to and may read, in the order of our
+ * commits. All state here ends with the session: the remote peer stores its own position and states it in RESUME.
  *
- * <p>{@link io.ibid.core.sync.send.Sender} leads. A {@link io.ibid.core.sync.send.ChangeCursor} finds what is new for the {@link
- * io.ibid.core.sync.send.LaneSubscriptions} of the partner, {@link io.ibid.core.sync.send.SendUnit} says when a unit is closed, {@link
- * io.ibid.core.sync.send.SendLane} is its way onto the link. It keeps nothing per partner beyond the session.
+ * <h2>From a commit to the wire</h2>
+ *
+ * <ol>
+ *   <li>{@link Sender} handles the remote peer's messages. After RESUME it puts each {@link RemoteSubscription} on a lane: on the live
+ *       lane if the resume token covers it, otherwise on a backfill lane.
+ *   <li>A subscription without a known position waits for {@link SendReconciliation} to find out what the remote peer has.
+ *   <li>{@link SendPump} advances the lanes in short steps. A {@link SendLane} scans the change index and picks documents. Its {@link
+ *       SendStream} checks access, encodes the deltas and sends CHUNKs within the remote peer's credit.
+ *   <li>The pump closes the {@link SendUnit} with a CUT, which the remote peer answers with ACK or NEED.
+ * </ol>
+ *
+ * <h2>When a CUT may be sent</h2>
+ *
+ * A CUT of commit N promises that the remote peer, once it has applied the unit, has everything up to N for its complete subscriptions.
+ * {@link SendPump#closeUnitIfReady} is the only way to a CUT, and lists the conditions.
+ *
+ * <h2>When the link breaks during a backfill</h2>
+ *
+ * The sender drops its state ({@link Sender#close}). Before that, the backfill's CHUNKs have carried checkpoints ({@link
+ * SendStream#checkpoint}). The remote peer keeps what it has staged, and offers the last checkpoint in its next RESUME. The next session's
+ * sender continues from there ({@link Sender#resumeBackfills}) if the checkpoint is still valid ({@link Resumption#mayResumeBackfill}).
+ * Otherwise the subscriptions start like new ones.
+ *
+ * <h2>Documents that the scan does not find</h2>
+ *
+ * The scan finds only documents that changed and that a subscription selects now. These classes find the others, and most of them use a
+ * lane's {@link SendQueue}:
+ *
+ * <ul>
+ *   <li>{@link DepartureTracker}: documents that leave a subscription during the session.
+ *   <li>{@link HeldInquiry}: documents that may have left a subscription between sessions.
+ *   <li>{@link RepairQueue}: documents of which the remote peer has sent us an outdated version.
+ *   <li>{@link OutgoingSetAside}: documents that were refused or too large, and are retried.
+ *   <li>{@link RetainedOffers}: documents that were evicted here before their changes were delivered.
+ * </ul>
  */
 @NullMarked
 package io.ibid.core.sync.send;

@@ -138,7 +138,7 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public void drained() {
         eventIfOpen(() -> {
-            sender().drained();
+            sender().onDrained();
             sideChannels.drained();
         });
     }
@@ -153,7 +153,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The local sync scopes have changed. */
     public void onFilterChanged() {
-        eventIfOpen(() -> sender().filterChanged());
+        eventIfOpen(() -> sender().onFilterChanged());
     }
 
     /** The local subscriptions have changed. */
@@ -261,12 +261,12 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void owe(List<Message.Wanted> behind) {
-        sender().owe(behind);
+        sender().enqueueRepairs(behind);
     }
 
     @Override
     public void offer(List<DocumentKey> documents) {
-        sender().offer(documents);
+        sender().enqueueSurplus(documents);
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained documents. A change
  * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/consistency.md.
  *
- * <p>Loop only, except the methods of {@link DeliveryStatus} and those that say so.
+ * <p>Loop only, except the methods of {@link DeliveryStatus} and those marked "any thread".
  */
 public final class Deliveries implements DeliveryStatus {
     private static final Logger log = Logs.of(Deliveries.class);
@@ -96,27 +96,27 @@ public final class Deliveries implements DeliveryStatus {
         scopes = next;
     }
 
-    public void met(RemotePeer partner) {
+    public void met(RemotePeer remote) {
         expectRemotePeer();
-        if (partner.isServer()) {
+        if (remote.isServer()) {
             expectServer();
         }
-        Receipt known = receipts.get(partner.peerKey());
-        if (!isServer && (known == null || !known.store.equals(partner.storeId()))) {
-            receipts.put(partner.peerKey(), receipt(partner.storeId(), partner.isServer(), 0, any -> false));
+        Receipt known = receipts.get(remote.peerKey());
+        if (!isServer && (known == null || !known.store.equals(remote.storeId()))) {
+            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), 0, any -> false));
         }
     }
 
-    // ---- what they have
+    // ---- what they have acknowledged
 
     /** @param wanted the documents that the acknowledgement covers; callable by any thread */
-    public void acknowledged(RemotePeer partner, long commit, Predicate<Record> wanted) {
+    public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
         if (!isServer) {
-            receipts.put(partner.peerKey(), receipt(partner.storeId(), partner.isServer(), commit, wanted));
+            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
         }
     }
 
-    /** Forgets the receipts of peers other than servers that are older than this. */
+    /** Drops the receipts that are older than this, except those of servers. */
     public void expire(long keptMs) {
         long endMs = clock.wallMs() - keptMs;
         receipts.values().removeIf(receipt -> !receipt.isServer && receipt.wallMs <= endMs);

@@ -7,23 +7,23 @@ import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/** What partners have subscribed to last. Most devices of an application ask for the same, so it is compiled and kept once. Loop only. */
+/** Caches the compiled queries of remote subscriptions, since most devices of an application subscribe to the same ones. Loop only. */
 public final class QueryCache {
     private final SequencedMap<QueryKey, SubscriptionQuery> byKey = new LinkedHashMap<>();
 
-    /** Throws an {@link io.ibid.core.error.IbidException} for a text that is no such query. */
+    /** Throws an {@link io.ibid.core.error.IbidException} if the text is not a valid subscription query. */
     public SubscriptionQuery get(String text, Value.Struct arguments) {
         QueryKey key = new QueryKey(text, arguments);
-        SubscriptionQuery known = byKey.get(key);
-        if (known == null) {
-            known = SubscriptionQuery.ofCanonical(text, arguments);
+        SubscriptionQuery query = byKey.get(key);
+        if (query == null) {
+            query = SubscriptionQuery.ofCanonical(text, arguments);
             if (!SyncThreshold.COMPILED_QUERY_CHARS.isExceededBy(text.length()) && arguments.isEmpty()) {
-                byKey.put(key, known);
+                byKey.put(key, query);
             }
             if (SyncThreshold.COMPILED_QUERIES.isExceededBy(byKey.size())) {
                 byKey.pollFirstEntry();
             }
         }
-        return known;
+        return query;
     }
 }

@@ -11,30 +11,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last part of the change index, as far as it consists of small commits. A supplier that has nothing else to do
- * stands just before them, and one edit should not cost it a walk through the index. Unlike the index it may name a document more than
- * once. Loop only.
+ * Caches the tail of the change index, as far as it consists of small commits, for all senders of a database. A sender that is caught up
+ * finds the next edit here, without opening a scan of the index. Unlike the index, the cache may name a document more than once. Loop only.
  */
 public final class RecentChanges {
     private List<ChangeEntry> entries = new ArrayList<>();
+
+    // The entries are those of the commits in the range (from, upTo].
     private long from;
     private long upTo;
 
-    /** A commit was published. */
+    /** Adds a published commit. */
     public void add(Commit commit) {
         if (commit.id() != upTo + 1) {
-            startBehind(commit.id() - 1);
+            restartAfter(commit.id() - 1);
         }
         List<ChangeEntry> more = commit.isLarge() ? null : entriesOf(commit);
         if (more == null || SyncThreshold.RECENT_CHANGES.isExceededBy(entries.size() + more.size())) {
-            startBehind(commit.id());
+            restartAfter(commit.id());
         } else {
             entries.addAll(more);
             upTo = commit.id();
         }
     }
 
-    private void startBehind(long commit) {
+    private void restartAfter(long commit) {
         entries = new ArrayList<>();
         from = commit;
         upTo = commit;
@@ -52,12 +53,12 @@ public final class RecentChanges {
         return List.copyOf(sorted.values());
     }
 
-    /** Whether they are all that the index has between the two commits. */
-    public boolean lead(long after, long head) {
+    /** Whether the cache holds every change after the commit, up to exactly this head. */
+    public boolean covers(long after, long head) {
         return from <= after && head == upTo;
     }
 
-    /** Those behind a commit, in the order of the index. They stay. */
+    /** A view of the entries after the commit, in the order of the index. */
     public List<ChangeEntry> after(long commit) {
         int first = entries.size();
         while (first > 0 && entries.get(first - 1).commit() > commit) {

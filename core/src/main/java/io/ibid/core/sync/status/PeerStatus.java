@@ -32,7 +32,7 @@ record PeerStatus(
         long sentBytes,
         long receivedBytes,
         String lastError,
-        List<BacklogEstimate.Place> lanes,
+        List<BacklogEstimate.Position> lanes,
         @Nullable SessionCounters session) {
 
     /**
@@ -52,7 +52,7 @@ record PeerStatus(
         private static final Value.Struct NOTHING_REFUSED = countByReason(new Refusals());
 
         static SessionCounters of(Session session) {
-            SenderStatistics sent = session.sender().tally();
+            SenderStatistics sent = session.sender().statistics();
             Refusals refusals = session.receiver().refusals();
             return new SessionCounters(
                     session.link().transport(),
@@ -62,7 +62,7 @@ record PeerStatus(
                     refusals.isEmpty() ? NOTHING_REFUSED : countByReason(refusals),
                     sent.withheldByScope(),
                     sent.withheldByPermission(),
-                    sent.passedOver);
+                    sent.withheldBySubscription());
         }
 
         private static Value.Struct countByReason(Refusals refusals) {
@@ -88,13 +88,13 @@ record PeerStatus(
                 peer.sentBytes() + (session == null ? 0 : session.link().sentBytes()),
                 peer.receivedBytes() + (session == null ? 0 : session.link().receivedBytes()),
                 peer.lastError(),
-                session == null ? resumePositions(peer) : session.sender().places(),
+                session == null ? resumePositions(peer) : session.sender().positions(),
                 session == null ? null : SessionCounters.of(session));
     }
 
-    private static List<BacklogEstimate.Place> resumePositions(PeerProgress peer) {
+    private static List<BacklogEstimate.Position> resumePositions(PeerProgress peer) {
         return peer.resumePositions().stream()
-                .map(lane -> new BacklogEstimate.Place(lane.collections(), lane.commit(), null))
+                .map(lane -> new BacklogEstimate.Position(lane.collections(), lane.commit(), null))
                 .toList();
     }
 
@@ -148,7 +148,7 @@ record PeerStatus(
         if (session != null || !lanes.isEmpty()) {
             long documents = unacknowledged.documents();
             long bytes = unacknowledged.bytes();
-            for (BacklogEstimate.Place lane : lanes) {
+            for (BacklogEstimate.Position lane : lanes) {
                 BacklogEstimate unsent = BacklogEstimate.beyond(now, lane, storeId, SyncThreshold.LAG_DOCUMENTS);
                 documents += unsent.documents();
                 bytes += unsent.bytes();

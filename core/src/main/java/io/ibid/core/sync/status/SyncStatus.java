@@ -78,7 +78,7 @@ public final class SyncStatus {
                 .forEach(session -> open.put(session.progress().key(), session));
         SortedMap<String, Long> gaps = new TreeMap<>();
         for (Session session : open.values()) {
-            session.sender().tally().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+            session.sender().statistics().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
             session.receiver().refusals().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
         }
         snapshot = new Snapshot(

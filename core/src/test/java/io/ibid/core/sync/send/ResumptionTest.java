@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each reason for which a resume token is good for nothing, also those that peers hardly ever live to hear. */
+/** Each reason to reject a resume token, including those that real sessions rarely reach. */
 class ResumptionTest {
     private final TestStore store = new TestStore(1);
 
@@ -27,13 +27,13 @@ class ResumptionTest {
         store.close();
     }
 
-    /** What a partner is told that comes with this token. */
-    private @Nullable Reason refusal(StoreId storeId, long commit, int chain) {
-        RemotePeer partner = new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
+    /** The reason of the RESET that a remote peer with this token gets; null for none. */
+    private @Nullable Reason resetReason(StoreId storeId, long commit, int chain) {
+        RemotePeer remote = new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
-            Message.Reset reset = Resumption.refusal(
-                    resume, List.of(), new FilterTags(Access.ALL, partner), published, Ablation.NONE);
+            Message.Reset reset = Resumption.checkToken(
+                    resume, List.of(), new FilterTags(Access.ALL, remote), published, Ablation.NONE);
             return reset == null ? null : reset.reason();
         }
     }
@@ -47,18 +47,18 @@ class ResumptionTest {
             storeId = published.storeId();
             chain = published.chainTail(commit).orElseThrow();
         }
-        assertThat(refusal(storeId, commit, chain)).isNull();
-        assertThat(refusal(new StoreId(3, 4), commit, chain)).isEqualTo(Reason.STORE);
-        assertThat(refusal(storeId, commit + 1, chain)).isEqualTo(Reason.AHEAD);
-        assertThat(refusal(storeId, commit, chain + 1)).isEqualTo(Reason.CHAIN);
+        assertThat(resetReason(storeId, commit, chain)).isNull();
+        assertThat(resetReason(new StoreId(3, 4), commit, chain)).isEqualTo(Reason.STORE);
+        assertThat(resetReason(storeId, commit + 1, chain)).isEqualTo(Reason.AHEAD);
+        assertThat(resetReason(storeId, commit, chain + 1)).isEqualTo(Reason.CHAIN);
 
         for (int i = 0; i < 2 * CommitChain.BLOCK; i++) {
             store.upsert("{\"_id\":\"x\",\"i\":" + i + "}");
         }
-        assertThat(refusal(storeId, commit, chain)).isNull();
+        assertThat(resetReason(storeId, commit, chain)).isNull();
         Reaper reaper = new Reaper(new Reaper.Rule(-1, 100, CommitChain.BLOCK), token -> 0);
         store.write(reaper.step(store.store.head(), (collection, deletion) -> false));
         store.upsert("{\"_id\":\"y\"}");
-        assertThat(refusal(storeId, commit, chain)).isEqualTo(Reason.OLD);
+        assertThat(resetReason(storeId, commit, chain)).isEqualTo(Reason.OLD);
     }
 }

@@ -1,0 +1,95 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Queue;
+
+/**
+ * Finds the documents that leave or enter a subscription with a condition, by comparing each document before and after a commit. A
+ * document that leaves is sent once more, or the remote peer would keep the version that matched. Commits are checked a few documents at a
+ * time, so that a large one does not block the loop. Loop only.
+ */
+final class DepartureTracker {
+    /** A commit, with its documents that are not checked yet. Holds both snapshots open. */
+    private record Unchecked(Published before, Published after, Iterator<Touch> documents) {
+        void close() {
+            before.close();
+            after.close();
+        }
+    }
+
+    private final SendContext context;
+    private final SendLanes lanes;
+    private final Queue<Unchecked> commits = new ArrayDeque<>(1);
+
+    DepartureTracker(SendContext context, SendLanes lanes) {
+        this.context = context;
+        this.lanes = lanes;
+    }
+
+    void add(Commit commit) {
+        if (commit.collections().stream().anyMatch(this::isTracked)) {
+            commits.add(new Unchecked(
+                    commit.before().acquire(),
+                    commit.after().acquire(),
+                    commit.touched().iterator()));
+        }
+    }
+
+    private boolean isTracked(String collection) {
+        return lanes.all().stream().anyMatch(lane -> lane.subscriptions().selectsPartOf(collection));
+    }
+
+    boolean hasUnchecked() {
+        return !commits.isEmpty();
+    }
+
+    /** Whether commits have arrived faster than they are checked, for too long. */
+    boolean isOverrun() {
+        return SyncThreshold.BACKLOG_COMMITS.isExceededBy(commits.size());
+    }
+
+    void checkSome() {
+        for (int i = 0; hasUnchecked() && !SyncThreshold.BACKLOG_STEP_DOCUMENTS.isReachedBy(i); i++) {
+            Unchecked commit = commits.element();
+            if (commit.documents().hasNext()) {
+                check(commit, commit.documents().next());
+            } else {
+                commits.remove().close();
+            }
+        }
+    }
+
+    private void check(Unchecked commit, Touch touch) {
+        DocumentKey key = touch.key();
+        String collection = key.collection();
+        if (touch.evicted() || !isTracked(collection)) {
+            return;
+        }
+        Record before = commit.before().record(key);
+        Record after = commit.after().record(key);
+        for (SendLane lane : lanes.all()) {
+            if (lane.subscriptions().selectsPartOf(collection)) {
+                boolean wasSelected = lane.subscriptions().selects(collection, before);
+                boolean isSelected = lane.subscriptions().selects(collection, after);
+                if (wasSelected && !isSelected && !context.isAblated(Ablation.Switch.NODEPART)) {
+                    lane.enqueueStale(key);
+                } else if (isSelected && !wasSelected) {
+                    lane.noteArrival(key);
+                }
+            }
+        }
+    }
+
+    void close() {
+        commits.forEach(Unchecked::close);
+        commits.clear();
+    }
+}

@@ -1,0 +1,52 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The documents that the remote peer has reported as evicted in this session. A version that the peer sent before the eviction may commit
+ * here after the report. So for these documents, a version's origin does not prove that the peer still has it. Loop only.
+ */
+final class RemoteEvictions {
+    private Set<DocumentKey> documents = Collections.emptySet();
+
+    /** Whether there were too many to remember, so that any document may have been evicted. */
+    private boolean hasOverflowed;
+
+    private long lastForget;
+
+    /** Accepts the number of a FORGET, which must be the next one. */
+    void advanceTo(long forget) {
+        if (forget != lastForget + 1) {
+            throw new ProtocolException("FORGET " + forget + " after " + lastForget);
+        }
+        lastForget = forget;
+    }
+
+    /** The number of the last FORGET, which the next CUT confirms. */
+    long lastForget() {
+        return lastForget;
+    }
+
+    void add(DocumentKey key) {
+        if (hasOverflowed) {
+            return;
+        }
+        if (documents.isEmpty()) {
+            documents = new TreeSet<>();
+        }
+        documents.add(key);
+        if (SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(documents.size())) {
+            hasOverflowed = true;
+            documents = Collections.emptySet();
+        }
+    }
+
+    boolean mayContain(DocumentKey key) {
+        return hasOverflowed || documents.contains(key);
+    }
+}

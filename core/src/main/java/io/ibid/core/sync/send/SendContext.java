@@ -1,0 +1,60 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SessionKey;
+import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.function.BooleanSupplier;
+
+/** What the parts of one {@link Sender} share. Loop only. */
+record SendContext(
+        SyncHost host,
+        SessionContext session,
+        RemotePeer remote,
+        SessionKey key,
+        FrameWriter out,
+        FilterTags tags,
+        RemoteEvictions evictions,
+        RepairQueue repairs,
+        OutgoingSetAside setAside,
+        SenderStatistics statistics) {
+
+    /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
+    boolean mayShare(DocumentKey document) {
+        return host.access().isInScope(remote, document.collection())
+                && host.access().mayRead(remote, document);
+    }
+
+    /** Ends the session if the request is still unanswered when the timeout expires. */
+    void startRequestTimeout(String request, BooleanSupplier isUnanswered) {
+        SyncThreshold timeout = SyncThreshold.REQUEST_TIMEOUT_MS;
+        timers().after(
+                        timeout.startTimer(),
+                        () -> session.event(() -> {
+                            if (isUnanswered.getAsBoolean()) {
+                                timeout.expired();
+                                session.fail(
+                                        FaultCode.BUSY,
+                                        request + " was not answered within " + timeout.value() + " ms");
+                            }
+                        }));
+    }
+
+    Timers timers() {
+        return host.env().timers();
+    }
+
+    long nowMs() {
+        return host.env().clock().monotonicMs();
+    }
+
+    boolean isAblated(Ablation.Switch rule) {
+        return host.ablation().has(rule);
+    }
+}
