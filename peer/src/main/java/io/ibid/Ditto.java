@@ -115,7 +115,7 @@ public final class Ditto implements DittoResource {
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
-        DittoLogger.opened(database.directory());
+        DittoLogger.opened(database);
         TransportSettings.warnOfInert(config.getExperimental());
     }
 

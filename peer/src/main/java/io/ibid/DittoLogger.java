@@ -1,7 +1,9 @@
 package io.ibid;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.runtime.OpenDatabase;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log of this library, one for the process. Lines of level {@link DittoLogLevel#DEBUG} and above are always kept in {@code ditto_logs} of
- * the instance that was opened last: 15 files of at most 1 MiB or a day. Lines that pass the minimum level, {@link DittoLogLevel#INFO} at
+ * the instance that was opened last: by default 15 files of at most 1 MiB or a day. Lines that pass the minimum level, {@link DittoLogLevel#INFO} at
  * first, also go to the callback, and to the application's SLF4J provider or, when it has none, to stderr. Thread-safe.
  */
 public final class DittoLogger {
@@ -30,9 +32,9 @@ public final class DittoLogger {
         SdkLog.LOG.trace("an instance is being opened");
     }
 
-    static void opened(Path directory) {
-        ROUTER.open(directory.resolve(LogRouter.FOLDER));
-        SdkLog.LOG.debug("{} is open, version {}", directory, Ditto.VERSION);
+    static void opened(OpenDatabase database) {
+        ROUTER.open(database.directory().resolve(LogRouter.FOLDER), () -> LogRotation.of(database.parameters()));
+        SdkLog.LOG.debug("{} is open, version {}", database.directory(), Ditto.VERSION);
     }
 
     static void closing(Path directory) {

@@ -45,6 +45,14 @@ final class StoreStatements {
             // Parameters are in force when the call returns, so that nothing that comes behind it escapes them.
             return stages.submitHere(() -> run(query, arguments), then);
         }
+        if (beginsWith(query, "EXECUTE")) {
+            // A function may run for seconds. It starts in its turn, but the statements behind it do not wait for its
+            // end.
+            return stages.submitAside(begun -> {
+                begun.run();
+                return then.apply(run(query, arguments));
+            });
+        }
         return beginsWith(query, "INSERT", "UPDATE", "DELETE", "EVICT")
                 ? stages.<Execution, R>submitAhead(
                         ended -> begin(query, arguments, ended), execution -> then.apply(closed(query, execution)))

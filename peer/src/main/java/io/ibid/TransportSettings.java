@@ -2,7 +2,6 @@ package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.transports.DittoConnect;
 import io.ibid.transports.DittoGlobalConfig;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoPeerToPeer;
@@ -28,15 +27,19 @@ final class TransportSettings {
         return tcp.isEnabled() ? List.of(tcp.getInterfaceIp() + ":" + tcp.getPort()) : List.of();
     }
 
+    /** The retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the default interval. */
+    static long retryIntervalMs(DittoTransportConfig config) {
+        int configured = config.getConnect().getRetryIntervalMs();
+        return configured == RETRY_MS ? 0 : Math.max(1, configured);
+    }
+
     /**
      * Says once for each setting that asks for something and has no effect.
      *
      * @param server the URL that the instance was made for; null: none
      */
     static void warnOfInert(DittoTransportConfig config, @Nullable String server) {
-        DittoConnect connect = config.getConnect();
         DittoGlobalConfig global = config.getGlobal();
-        warn(connect.getRetryIntervalMs() != RETRY_MS, "connect.retryIntervalMs");
         warn(global.getSyncGroup() != 0, "global.syncGroup");
         warn(global.getRoutingHint() != 0, "global.routingHint");
         DittoHttpListenConfig http = config.getListen().getHttp();

@@ -44,6 +44,7 @@ final class Transports {
     /** The configuration has changed, whether or not sync is active. */
     void configured() {
         DittoTransportConfig now = config.get();
+        database.sync().setRetryIntervalMs(TransportSettings.retryIntervalMs(now));
         boolean hasServer = !now.getConnect().getWebsocketUrls().isEmpty();
         if (hasServer
                 || !now.getConnect().getTcpServers().isEmpty()

@@ -7,9 +7,6 @@ import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILES;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_AGE_MS;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_LISTENER_NS;
@@ -23,6 +20,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.SdkThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.LogLines;
@@ -46,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -85,6 +84,7 @@ class SdkThresholdTest {
         logFilesRotateInOrderAlsoAfterTheClockWasSetBack();
         aBlockedLogCallbackLosesLinesAndBlocksNobody();
         diagnosticsAndMetadataAreBounded();
+        onlyRecentSupportBundlesCountTowardsTheRate();
 
         assertThat(coverage.gaps(SdkThreshold.values())).isEmpty();
     }
@@ -254,6 +254,24 @@ class SdkThresholdTest {
         }
     }
 
+    private void onlyRecentSupportBundlesCountTowardsTheRate() {
+        String request = "EXECUTE FUNCTION system_request_support_bundle()";
+        Map<String, ?> one = Map.of("support_bundle_request_rate", 1, "support_bundle_retention_limit", 1);
+        try (Ditto ditto = DittoFactory.create(config().systemParameters(one).build())) {
+            try (Tuning.Scope scope = production.install()) {
+                ditto.store.execute(request);
+                assertThatThrownBy(() -> ditto.store.execute(request)).hasMessageContaining("rate exceeded");
+            }
+            try (Tuning.Scope scope = production
+                    .with(SdkThreshold.SUPPORT_BUNDLE_RATE_WINDOW_MS, 0)
+                    .install()) {
+                ditto.store.execute(request);
+            }
+            assertThat(number(ditto.store.execute("SELECT COUNT(*) AS n FROM __support_bundles")))
+                    .isOne();
+        }
+    }
+
     private static void log(String message) {
         LogRouter.INSTANCE.log("test", Level.DEBUG, message, null);
     }
@@ -276,16 +294,12 @@ class SdkThresholdTest {
     private void logFilesRotateInOrderAlsoAfterTheClockWasSetBack() throws IOException {
         Path folder = Files.createDirectory(directory.resolve("logs"));
         new GZIPOutputStream(Files.newOutputStream(folder.resolve("ibid-29990101T000000.000Z.log.gz"))).close();
-        LogRouter.INSTANCE.open(folder);
+        AtomicReference<LogRotation> rotation = new AtomicReference<>(new LogRotation(400, Long.MAX_VALUE, 4));
+        LogRouter.INSTANCE.open(folder, rotation::get);
         try {
-            try (Tuning.Scope scope =
-                    production.with(LOG_FILE_BYTES, 400).with(LOG_FILES, 4).install()) {
-                IntStream.range(0, 50).forEach(i -> log("line " + i));
-            }
-            try (Tuning.Scope scope =
-                    production.with(LOG_FILE_AGE_MS, 0).with(LOG_FILES, 4).install()) {
-                log("line 50");
-            }
+            IntStream.range(0, 50).forEach(i -> log("line " + i));
+            rotation.set(new LogRotation(Long.MAX_VALUE, 0, 4));
+            log("line 50");
             try (Stream<Path> files = Files.list(folder)) {
                 assertThat(files).hasSize(4).noneMatch(file -> file.toString().contains("000000.000Z"));
             }

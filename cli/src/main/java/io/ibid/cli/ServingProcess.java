@@ -5,6 +5,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
+import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.HttpListener;
@@ -60,7 +61,7 @@ final class ServingProcess implements AutoCloseable {
                 .max(Comparator.naturalOrder())
                 .ifPresent(log::setMinimum);
         Logs.install(log);
-        log.open(folder);
+        log.open(folder, () -> LogRotation.of(database.parameters()));
         open.push(() -> log.close(folder));
     }
 

@@ -79,12 +79,12 @@ public final class DittoConnect {
         return this;
     }
 
-    /** Milliseconds between two attempts, 5,000 by default. */
+    /** The longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
     public int getRetryIntervalMs() {
         return retryIntervalMs;
     }
 
-    /** Kept, without effect: the engine chooses when to try again. */
+    /** Sets the delay at which the backoff stops growing. Values below 100 count as 100. */
     public void setRetryIntervalMs(int milliseconds) {
         retryIntervalMs = milliseconds;
     }
@@ -191,7 +191,7 @@ public final class DittoConnect {
             return this;
         }
 
-        /** Milliseconds between two attempts, 5,000 by default. */
+        /** The longest delay between two attempts to connect to an address, in milliseconds; 5,000 by default. */
         public Builder retryIntervalMs(int milliseconds) {
             config.setRetryIntervalMs(milliseconds);
             return this;

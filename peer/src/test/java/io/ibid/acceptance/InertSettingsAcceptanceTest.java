@@ -68,10 +68,8 @@ class InertSettingsAcceptanceTest {
                             .build())
                     .build())) {
                 ditto.sync.start();
-                ditto.updateTransportConfig(config -> {
-                    config.connect().retryIntervalMs(1);
-                    config.global().syncGroup(1).routingHint(2);
-                });
+                ditto.updateTransportConfig(
+                        config -> config.global().syncGroup(1).routingHint(2));
                 ditto.sync.stop();
                 ditto.updateTransportConfig(config -> config.listen()
                         .http()

@@ -8,8 +8,12 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoPeer;
+import io.ibid.core.env.Logs;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +66,27 @@ class SystemParametersAcceptanceTest extends OneInstance {
                 .isInstanceOf(DittoException.ValidationException.class)
                 .hasMessageContaining(cause));
         assertThat(directory.resolve("configured")).doesNotExist();
+    }
+
+    @Test
+    void log_files_follow_their_parameters() throws Exception {
+        Path logs = directory.resolve("configured/ditto_logs");
+        try (Ditto logging = DittoFactory.create(config(Map.of("rotating_log_file_max_size_mb", 2)))) {
+            logMegabytes(1);
+            assertThat(Files.size(logs.resolve("ibid.log"))).isGreaterThan(1 << 20);
+            logging.store.execute("ALTER SYSTEM SET rotating_log_file_max_size_mb = 1");
+            logging.store.execute("ALTER SYSTEM SET rotating_log_file_max_files_on_disk = 2");
+            logMegabytes(3);
+            try (Stream<Path> files = Files.list(logs)) {
+                assertThat(files).hasSize(2);
+            }
+        }
+    }
+
+    private static void logMegabytes(int megabytes) {
+        for (int i = 0; i < 16 * megabytes; i++) {
+            Logs.of("io.ibid").debug("x".repeat(64 << 10));
+        }
     }
 
     @Test

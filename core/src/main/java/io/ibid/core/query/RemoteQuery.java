@@ -13,7 +13,7 @@ import java.util.List;
  * {@value #PEERS}; both halves take the same arguments. Immutable.
  *
  * @param peers selects the {@code peerKeyString} of those who are asked
- * @param question what they are asked: a SELECT, perhaps with EXPLAIN or PROFILE before it
+ * @param question what they are asked: a SELECT, perhaps with EXPLAIN or PROFILE before it, or an EXECUTE FUNCTION
  */
 public record RemoteQuery(Statement peers, Statement question) {
     /** The {@code system:} collection of those who can be asked. */

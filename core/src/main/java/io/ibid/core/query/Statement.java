@@ -8,6 +8,8 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.execution.Adviser;
 import io.ibid.core.query.execution.Execution;
+import io.ibid.core.query.execution.ProcedureExecution;
+import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.execution.Schema;
 import io.ibid.core.query.execution.SchemaExecution;
@@ -259,6 +261,19 @@ public final class Statement {
             throw new AssertionError(kind + " is no statement about settings");
         }
         return new SettingsExecution(text, scope(arguments, limits), settings).run(program);
+    }
+
+    /** Runs EXECUTE FUNCTION. */
+    public Result execute(Procedures procedures, Value.Struct arguments, Limits limits) {
+        if (!(program instanceof Program.RequestSupportBundle call)) {
+            throw new AssertionError(kind + " calls no function");
+        }
+        Scope scope = scope(arguments, limits);
+        try {
+            return ProcedureExecution.run(text, call, scope, procedures);
+        } finally {
+            scope.releaseMemory();
+        }
     }
 
     /** Runs CREATE INDEX or DROP INDEX. A new index can be used when it is built, which may be later than the result. */

@@ -120,6 +120,21 @@ public final class Catalogue {
             whole("mesh_chooser_max_wlan_connections", 0, 6, NONE);
     public static final Parameter<Boolean> PRESENCE_USE_MULTIHOP = flag("presence_use_multihop", true, AT_ONCE);
 
+    // ---- logs and support bundles
+
+    public static final Parameter<Long> SUPPORT_BUNDLE_REQUEST_RATE =
+            whole("support_bundle_request_rate", 0, 3, AT_ONCE);
+    public static final Parameter<Long> SUPPORT_BUNDLE_REQUEST_TIMEOUT =
+            whole("support_bundle_request_timeout", 1, 30, AT_ONCE);
+    public static final Parameter<Long> SUPPORT_BUNDLE_RETENTION_LIMIT =
+            whole("support_bundle_retention_limit", 1, 10, AT_ONCE);
+    public static final Parameter<Long> ROTATING_LOG_FILE_MAX_SIZE_MB =
+            whole("rotating_log_file_max_size_mb", 1, 1, AT_ONCE);
+    public static final Parameter<Long> ROTATING_LOG_FILE_MAX_AGE_H =
+            whole("rotating_log_file_max_age_h", 1, 24, AT_ONCE);
+    public static final Parameter<Long> ROTATING_LOG_FILE_MAX_FILES_ON_DISK =
+            whole("rotating_log_file_max_files_on_disk", 1, 15, AT_ONCE);
+
     static {
         // Parts of the original that Ibid does not have; programs set these, and they must not fail for it.
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
@@ -128,9 +143,6 @@ public final class Catalogue {
         added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), NONE);
         added("transports_discovered_peers", Any.ARRAY, Value.Array.EMPTY, NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);
-        whole("rotating_log_file_max_size_mb", 1, 1, NONE);
-        whole("rotating_log_file_max_age_h", 1, 24, NONE);
-        whole("rotating_log_file_max_files_on_disk", 1, 15, NONE);
         flag("disable_replication_gc_on_evict", false, NONE);
     }
 

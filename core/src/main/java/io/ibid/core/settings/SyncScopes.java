@@ -17,13 +17,18 @@ import java.util.TreeMap;
  */
 public record SyncScopes(SortedMap<String, SyncScope> byCollection) {
 
+    /** The collection that records this device's support bundles. It is sent to no peer. */
+    public static final String SUPPORT_BUNDLES = "__support_bundles";
+
     public SyncScopes {
         byCollection = Collections.unmodifiableSortedMap(new TreeMap<>(byCollection));
     }
 
-    /** The scope of a collection, {@link SyncScope#ALL_PEERS} when none was set. */
+    /** The scope of a collection, {@link SyncScope#ALL_PEERS} when none was set. Support bundles always stay local. */
     public SyncScope of(String collection) {
-        return byCollection.getOrDefault(collection, SyncScope.ALL_PEERS);
+        return collection.equals(SUPPORT_BUNDLES)
+                ? SyncScope.LOCAL_PEER_ONLY
+                : byCollection.getOrDefault(collection, SyncScope.ALL_PEERS);
     }
 
     /** Objects from names of collections to names of scopes. */

@@ -22,12 +22,6 @@ public enum SdkThreshold implements Threshold {
     /** Time after which an idle thread of a pool ends. */
     IDLE_THREAD_MS(Range.tunable(10_000, 1, 20)),
 
-    /** Size at which the log file is rotated. */
-    LOG_FILE_BYTES(Range.limit(1 << 20)),
-    /** Age at which the log file is rotated. */
-    LOG_FILE_AGE_MS(Range.limit(24 * 3_600_000)),
-    /** Log files that are kept, the growing one included. */
-    LOG_FILES(Range.limit(15)),
     /** Size of the rotated files in an export of the log; older ones are left out. */
     LOG_EXPORT_BYTES(Range.limit(16 << 20)),
     /** Lines that wait for the application's log callback; further ones do not reach it. */
@@ -38,6 +32,8 @@ public enum SdkThreshold implements Threshold {
     LOG_EXCERPT_CHARS(Range.limit(500)),
     /** Errors that {@code system:system_info} lists. */
     RECENT_ERRORS(Range.limit(10)),
+    /** Time for which a support bundle counts towards {@code support_bundle_request_rate}. */
+    SUPPORT_BUNDLE_RATE_WINDOW_MS(Range.limit(600_000)),
 
     /** Size to which the device's name is shortened, in UTF-8. */
     DEVICE_NAME_BYTES(Range.limit(24)),

@@ -1,9 +1,6 @@
 package io.ibid.peer.logging;
 
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILES;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_AGE_MS;
-import static io.ibid.core.threshold.SdkThreshold.LOG_FILE_BYTES;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,14 +17,15 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log files of one folder, JSON lines: one that grows, {@code ibid.log}, and the ones before it, compressed. A file ends with its
- * megabyte or its day; the oldest are deleted. A disk that fails costs lines and nothing else. Any thread.
+ * The log files of one folder, JSON lines: one that grows, {@code ibid.log}, and the ones before it, compressed. A file ends as the
+ * {@link LogRotation} says; the oldest are deleted. A disk that fails costs lines and nothing else. Any thread.
  */
 final class LogFiles implements AutoCloseable {
 
@@ -38,12 +36,14 @@ final class LogFiles implements AutoCloseable {
 
     private final Path folder;
     private final Clock clock;
+    private final Supplier<LogRotation> rotation;
     private @Nullable OutputStream out;
     private long bytes;
     private Instant begun = Instant.EPOCH;
     private boolean failed;
 
-    LogFiles(Path folder, Clock clock) {
+    LogFiles(Path folder, Clock clock, Supplier<LogRotation> rotation) {
+        this.rotation = rotation;
         this.folder = folder;
         this.clock = clock;
     }
@@ -52,10 +52,11 @@ final class LogFiles implements AutoCloseable {
         byte[] encoded = line.getBytes(StandardCharsets.UTF_8);
         try {
             OutputStream open = out == null ? open() : out;
-            if (bytes > 0 && (LOG_FILE_BYTES.isExceededBy(bytes + encoded.length) || isOld())) {
+            LogRotation limits = rotation.get();
+            if (bytes > 0 && (bytes + encoded.length > limits.fileBytes() || ageMs() >= limits.fileAgeMs())) {
                 out = null;
                 open.close();
-                rotate();
+                rotate(limits.files());
                 open = open();
             }
             open.write(encoded);
@@ -69,9 +70,8 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    private boolean isOld() {
-        return LOG_FILE_AGE_MS.isReachedBy(
-                Duration.between(begun, clock.instant()).toMillis());
+    private long ageMs() {
+        return Duration.between(begun, clock.instant()).toMillis();
     }
 
     private OutputStream open() throws IOException {
@@ -84,7 +84,7 @@ final class LogFiles implements AutoCloseable {
         return opened;
     }
 
-    private void rotate() throws IOException {
+    private void rotate(long filesMax) throws IOException {
         Path current = folder.resolve(CURRENT);
         List<Path> old = rotated();
         Path rotated = folder.resolve("ibid-" + STAMP.format(nextStamp(old)) + ".log.gz");
@@ -93,7 +93,7 @@ final class LogFiles implements AutoCloseable {
         }
         Files.delete(current);
         old.add(rotated);
-        while (LOG_FILES.isReachedBy(old.size())) {
+        while (old.size() >= filesMax) {
             Files.delete(old.removeFirst());
         }
     }

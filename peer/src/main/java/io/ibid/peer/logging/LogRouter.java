@@ -20,6 +20,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -159,8 +160,8 @@ public final class LogRouter implements Logs.Sink {
     }
 
     /** Files in this folder take the log from now on. */
-    public synchronized void open(Path folder) {
-        LogFiles opened = new LogFiles(folder, Clock.systemUTC());
+    public synchronized void open(Path folder, Supplier<LogRotation> rotation) {
+        LogFiles opened = new LogFiles(folder, Clock.systemUTC(), rotation);
         files.put(folder, opened);
         current = opened;
     }
@@ -187,12 +188,17 @@ public final class LogRouter implements Logs.Sink {
      * @throws NoSuchFileException when its folder does not exist
      */
     public long export(Path target) throws IOException {
-        LogFiles open = current;
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
-            if (open != null) {
-                open.exportTo(out);
-            }
+            export(out);
         }
         return Files.size(target);
+    }
+
+    /** As {@link #export(Path)}, to a stream that stays open. Writes nothing unless the log {@link #isKept is kept}. */
+    public void export(OutputStream target) throws IOException {
+        LogFiles open = current;
+        if (open != null) {
+            open.exportTo(target);
+        }
     }
 }

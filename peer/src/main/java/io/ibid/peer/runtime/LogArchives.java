@@ -11,19 +11,22 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Fetches the logs that devices give when they are asked, see {@link LogRequests}: a device may be away again when somebody wants to read
- * them. One thread.
+ * Fetches to a server the logs ({@link LogRequests}) and support bundles that it has requested, since a device may be offline again when
+ * somebody wants to read them. One thread.
  */
 final class LogArchives {
     private static final Logger LOG = Logs.of(LogArchives.class);
 
-    private static final String GIVEN = "SELECT log_requests.device_logs.logs AS logs FROM __small_peer_info"
-            + " WHERE log_requests.device_logs.logs IS NOT MISSING";
+    private static final String GIVEN =
+            "SELECT log_requests.device_logs.logs AS logs, support_bundle FROM __small_peer_info"
+                    + " WHERE log_requests.device_logs.logs IS NOT MISSING OR support_bundle IS NOT MISSING";
 
     private final OpenDatabase database;
     private final Map<AttachmentId, FetchTask> fetches = new HashMap<>();
@@ -39,8 +42,11 @@ final class LogArchives {
 
     private void look(Execution result) {
         Set<AttachmentId> given = new HashSet<>();
-        for (ResultRow row : result.rest()) {
-            Value token = row.value().get("logs");
+        List<Value> tokens = result.rest().stream()
+                .map(ResultRow::value)
+                .flatMap(row -> Stream.of(row.get("logs"), row.get("support_bundle")))
+                .toList();
+        for (Value token : tokens) {
             AttachmentId id = AttachmentToken.idOf(token);
             if (id != null
                     && token instanceof Value.Struct fields
@@ -65,7 +71,7 @@ final class LogArchives {
         @Override
         public void completed(HeldContent content) {
             content.close();
-            LOG.debug("Received the log of a device as attachment {}", id);
+            LOG.debug("Received the log or support bundle of a device as attachment {}", id);
         }
 
         @Override
@@ -74,7 +80,10 @@ final class LogArchives {
         @Override
         public void failed(Throwable cause) {
             if (!database.isClosed()) {
-                LOG.warn("Cannot fetch the log of a device (attachment {}): {}", id, cause.getMessage());
+                LOG.warn(
+                        "Cannot fetch the log or support bundle of a device (attachment {}): {}",
+                        id,
+                        cause.getMessage());
             }
         }
     }

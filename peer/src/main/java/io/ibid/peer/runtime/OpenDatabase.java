@@ -7,7 +7,9 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
@@ -18,6 +20,7 @@ import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.remote.Inquiries;
 import io.ibid.peer.runtime.remote.RemoteAnswers;
 import io.ibid.peer.runtime.statement.Administration;
+import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.Committed;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -27,6 +30,7 @@ import io.ibid.peer.runtime.statement.Rights;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.statement.TransactionOptions;
 import io.ibid.peer.runtime.statement.TransactionScope;
+import io.ibid.peer.runtime.support.SupportBundles;
 import io.ibid.peer.runtime.sync.ConnectionGate;
 import io.ibid.peer.runtime.sync.Mesh;
 import io.ibid.peer.runtime.sync.Subscription;
@@ -70,6 +74,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final SyncControl sync;
     private final Mesh mesh;
     private final AttachmentStore attachments;
+    private final SupportBundles supportBundles;
     private final Inquiries inquiries;
     private final RemoteAnswers remoteAnswers;
     private final InFlight calls = new InFlight();
@@ -118,15 +123,22 @@ public final class OpenDatabase implements AutoCloseable {
                 database,
                 loop,
                 new LocalWriter(database, loop, threads.syncs()),
-                new Administration(database, loop, sync),
+                new Administration(database, loop, sync, this::procedures),
                 calls,
                 this::closedError,
                 new Rights(options.server(), options.directory() == null));
         this.observers = new Observers(database, statements, threads);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
+        this.supportBundles = new SupportBundles(
+                database,
+                options,
+                statements,
+                attachments,
+                directory.deviceKey().peerKey());
         this.inquiries = new Inquiries(database, loop, statements, options.server());
         this.remoteAnswers = RemoteAnswers.begin(database, loop, statements);
         database.store().register(inquiries);
+        database.store().register(supportBundles);
         new ProcessInfo(database, this::syncs, statements::memoryBytes, sync::listening).register();
         database.store().register(new SystemInfo(database, directory.path(), sync::listening));
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
@@ -147,6 +159,10 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.durable(),
                 directory.scratch(),
                 directory.memory());
+    }
+
+    private Procedures procedures(Caller caller) {
+        return metadata -> supportBundles.request(metadata, caller);
     }
 
     public String databaseId() {
@@ -249,6 +265,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** The contents of attachments. */
     public AttachmentStore attachments() {
         return attachments;
+    }
+
+    /** The system parameters that are in force. */
+    public ParameterValues parameters() {
+        return database.parameters().current();
     }
 
     /** The key pair of this device, on P-256. */

@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.remote.Inquiry;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import java.io.ByteArrayInputStream;
@@ -168,6 +169,30 @@ class LogRequestTest {
             List<String> lines = read(answer(key(ditto), "2026-12-23T10:00:00+01:00"));
             assertThat(lines).anyMatch(line -> line.contains("the paper is low"));
             assertThat(lines).allSatisfy(line -> assertThat(Json.parse(line)).isInstanceOf(Value.Struct.class));
+        }
+    }
+
+    @Test
+    void a_support_bundle_that_the_server_requests_is_uploaded_to_it() throws Exception {
+        try (Ditto ditto = appBesideServer("app")) {
+            eventually(() -> !ditto.store
+                    .execute("SELECT _id FROM __small_peer_info")
+                    .getItems()
+                    .isEmpty());
+            String request = "SYNC CONTEXT (PEERS WHERE true) EXECUTE FUNCTION system_request_support_bundle()";
+            try (Inquiry inquiry = server.inquiries().ask(request, Value.Struct.EMPTY, false, 1 << 20)) {
+                assertThat(inquiry.await(60_000)).isTrue();
+            }
+            String id = ditto.store
+                    .execute("SELECT file FROM system:support_bundles")
+                    .getItems()
+                    .getFirst()
+                    .getValue()
+                    .get("file")
+                    .asAttachmentToken()
+                    .getId();
+            eventually(() -> get(id).statusCode() == 200);
+            assertThat(new String(get(id).body(), StandardCharsets.ISO_8859_1)).startsWith("config_snapshot.json");
         }
     }
 

@@ -65,6 +65,7 @@ public final class ProgramText {
             case Program.Explain explain -> throw new AssertionError("EXPLAIN of an EXPLAIN");
             case Program.SetParameter set -> throw new AssertionError(set);
             case Program.ResetParameter reset -> throw new AssertionError(reset);
+            case Program.RequestSupportBundle call -> throw new AssertionError(call);
             case Program.Show show -> throw new AssertionError(show);
         };
     }

@@ -13,6 +13,7 @@ public enum StatementKind {
     ALTER_SYSTEM(Needs.SETTINGS),
     CREATE_INDEX(Needs.SCHEMA),
     DROP_INDEX(Needs.SCHEMA),
+    EXECUTE_FUNCTION(Needs.PROCEDURES),
     /** Shows the plan of another statement. */
     EXPLAIN(Needs.SOURCE),
     /** A SELECT that also answers what its execution took. */
@@ -43,6 +44,7 @@ public enum StatementKind {
             case Command.Show show -> SHOW;
             case Command.CreateIndex create -> CREATE_INDEX;
             case Command.DropIndex drop -> DROP_INDEX;
+            case Command.ExecuteFunction call -> EXECUTE_FUNCTION;
             case Command.Explain explain -> EXPLAIN;
             case Command.Profile profile -> of(profile.command()).profiled();
             case Command.Advise advise -> advise.provision() ? ADVISE_AND_PROVISION : ADVISE;
@@ -77,7 +79,8 @@ public enum StatementKind {
     /** {@code queryType} of the HTTP answer. */
     public String queryType() {
         return switch (this) {
-            case SELECT, SHOW, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE, ADVISE_AND_PROVISION -> "select";
+            case SELECT, SHOW, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE, ADVISE_AND_PROVISION, EXECUTE_FUNCTION ->
+                "select";
             case INSERT, UPDATE, DELETE, EVICT, ALTER_SYSTEM, CREATE_INDEX, DROP_INDEX -> "mutation";
         };
     }
@@ -88,6 +91,7 @@ public enum StatementKind {
         TARGET,
         SETTINGS,
         SCHEMA,
+        PROCEDURES,
         /** A source and the schema. */
         ADVISED_SCHEMA
     }

@@ -91,6 +91,7 @@ public final class Preparation {
                 warnings.add("TOMBSTONE FROM is an old name of DELETE FROM");
                 yield new MutationPlanner(this).remove(tombstone.asRemove());
             }
+            case Command.ExecuteFunction call -> executeFunction(call);
             case Command.CreateIndex create -> createIndex(create);
             case Command.DropIndex(int at, boolean ifExists, String name, Command.CollectionReference collection) ->
                 new Program.DropIndex(at, indexed(collection), name, ifExists);
@@ -116,6 +117,24 @@ public final class Preparation {
         Expression value = set.value();
         Compiled compiled = value == null ? null : compiled(binder(List.of()).bindConstant(value, "ALTER SYSTEM"));
         return new Program.SetParameter(set.at(), set.name().toLowerCase(Locale.ROOT), compiled);
+    }
+
+    private Program executeFunction(Command.ExecuteFunction call) {
+        String known = Program.RequestSupportBundle.NAME;
+        if (!call.name().equalsIgnoreCase(known)) {
+            throw error(
+                    QUERY_EVALUATION,
+                    "unknown function '" + call.name() + "'; EXECUTE FUNCTION knows only " + known,
+                    call.at());
+        }
+        List<Expression> arguments = call.arguments();
+        if (arguments.size() > 1) {
+            throw error(QUERY_EVALUATION, known + " takes at most one argument", call.at());
+        }
+        Compiled given = arguments.isEmpty()
+                ? null
+                : compiled(binder(List.of()).bindConstant(arguments.getFirst(), "EXECUTE FUNCTION"));
+        return new Program.RequestSupportBundle(call.at(), given);
     }
 
     private Program createIndex(Command.CreateIndex create) {

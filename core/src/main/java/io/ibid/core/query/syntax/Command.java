@@ -208,6 +208,9 @@ public sealed interface Command {
 
     record ShowPattern(boolean ignoringCase, String pattern, int escape) {}
 
+    /** {@code EXECUTE FUNCTION name(arguments)}. */
+    record ExecuteFunction(int at, String name, List<Expression> arguments) implements Command {}
+
     record Explain(int at, Command command) implements Command {}
 
     record Profile(int at, Command command) implements Command {}

@@ -108,6 +108,9 @@ public final class Parser {
      */
     private Command command(Command.@Nullable Directive outer) {
         Command.Directive directive = directive(outer);
+        if (isWord("EXECUTE")) {
+            return executeFunction();
+        }
         int at = in.at();
         return switch (in.kind()) {
             case SELECT -> selects.select(directive);
@@ -282,6 +285,30 @@ public final class Parser {
         return new Command.ShowPattern(ignoringCase, pattern, in.accept(TokenKind.ESCAPE) ? in.character() : '\\');
     }
 
+    /** Whether the current token is this bare word, which is a name everywhere else. */
+    private boolean isWord(String word) {
+        return in.is(TokenKind.WORD) && in.readsWord(word);
+    }
+
+    private Command executeFunction() {
+        int at = in.at();
+        in.skip();
+        if (!isWord("FUNCTION")) {
+            throw in.expected("FUNCTION");
+        }
+        in.skip();
+        String name = in.name();
+        in.expect(TokenKind.OPEN);
+        List<Expression> arguments = new ArrayList<>();
+        if (!in.is(TokenKind.CLOSE)) {
+            do {
+                arguments.add(expressions.parse());
+            } while (in.accept(TokenKind.COMMA));
+        }
+        in.expect(TokenKind.CLOSE);
+        return new Command.ExecuteFunction(at, name, arguments);
+    }
+
     private Command remoteQuery() {
         int at = in.at();
         in.expect(TokenKind.SYNC);
@@ -297,6 +324,8 @@ public final class Parser {
             command = new Command.Explain(commandAt, selects.select(null));
         } else if (in.accept(TokenKind.PROFILE)) {
             command = new Command.Profile(commandAt, selects.select(null));
+        } else if (isWord("EXECUTE")) {
+            command = executeFunction();
         } else {
             command = selects.select(null);
         }

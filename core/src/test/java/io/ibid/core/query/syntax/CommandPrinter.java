@@ -82,6 +82,13 @@ final class CommandPrinter {
                     }
                 }
             }
+            case Command.ExecuteFunction call -> {
+                out.append("EXECUTE FUNCTION ");
+                name(call.name());
+                out.append('(');
+                list("", call.arguments(), argument -> Printer.append(out, argument));
+                out.append(')');
+            }
             case Command.Explain explain -> {
                 out.append("EXPLAIN ");
                 command(explain.command());

@@ -2,27 +2,31 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.runtime.thread.Loop;
+import java.util.function.Function;
 
-/** Runs the statements about the database itself: its parameters and its indexes. Any thread but the loop's. */
+/** Runs the statements about the database itself: its parameters, indexes and support bundles. Any thread but the loop's. */
 public final class Administration {
     private final Database database;
     private final Loop loop;
     private final SyncControl sync;
+    private final Function<Caller, Procedures> procedures;
 
-    public Administration(Database database, Loop loop, SyncControl sync) {
+    public Administration(Database database, Loop loop, SyncControl sync, Function<Caller, Procedures> procedures) {
+        this.procedures = procedures;
         this.database = database;
         this.loop = loop;
         this.sync = sync;
     }
 
     /** What was set is in force when this returns, an index that was created is ready. */
-    Result run(Statement statement, Value.Struct arguments, StatementLimits limits) {
+    Result run(Statement statement, Value.Struct arguments, StatementLimits limits, Caller caller) {
         return switch (statement.kind().needs()) {
             case SETTINGS -> {
                 Result result = statement.execute(database.parameters(), arguments, limits);
@@ -31,6 +35,7 @@ public final class Administration {
                 }
                 yield result;
             }
+            case PROCEDURES -> statement.execute(procedures.apply(caller), arguments, limits);
             case SCHEMA -> statement.execute(new IndexStatements(database, loop, limits), arguments, limits);
             case ADVISED_SCHEMA -> {
                 Published snapshot = database.published();

@@ -54,8 +54,9 @@ public record Rights(boolean server, boolean inMemory) {
                 }
             }
             case SERVER -> {
-                if (kind != StatementKind.SELECT) {
-                    throw statement.refusal("a remote query must be SELECT, EXPLAIN SELECT or PROFILE SELECT");
+                if (kind != StatementKind.SELECT && kind != StatementKind.EXECUTE_FUNCTION) {
+                    throw statement.refusal(
+                            "a remote query must be SELECT, EXPLAIN SELECT, PROFILE SELECT or EXECUTE FUNCTION");
                 }
             }
         }
@@ -63,7 +64,7 @@ public record Rights(boolean server, boolean inMemory) {
 
     private static boolean isForAdministrators(StatementKind kind) {
         return switch (kind) {
-            case EVICT, SHOW, ALTER_SYSTEM, CREATE_INDEX, DROP_INDEX, ADVISE_AND_PROVISION -> true;
+            case EVICT, SHOW, ALTER_SYSTEM, CREATE_INDEX, DROP_INDEX, ADVISE_AND_PROVISION, EXECUTE_FUNCTION -> true;
             case SELECT, INSERT, UPDATE, DELETE, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE -> false;
         };
     }

@@ -74,18 +74,20 @@ public final class Statements {
         try {
             Statement statement = runs.prepare(request, text, how);
             StatementLimits limits = runs.limits(how, request);
-            return run(statement, arguments, limits, request);
+            return run(statement, arguments, limits, request, how.caller());
         } catch (Throwable e) {
             request.end(e);
             throw e;
         }
     }
 
-    private Execution run(Statement statement, Value.Struct arguments, StatementLimits limits, Request request) {
+    private Execution run(
+            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, Caller caller) {
         return switch (statement.kind().needs()) {
             case SOURCE -> read(statement, arguments, limits, request);
             case TARGET -> mutate(statement, arguments, limits, request);
-            case SETTINGS, SCHEMA, ADVISED_SCHEMA -> administer(statement, arguments, limits, request);
+            case SETTINGS, SCHEMA, ADVISED_SCHEMA, PROCEDURES ->
+                administer(statement, arguments, limits, request, caller);
         };
     }
 
@@ -106,7 +108,7 @@ public final class Statements {
             if (statement.kind().isMutation()) {
                 beginMutation(statement, arguments, limits, request, ended);
             } else {
-                ended.accept(run(statement, arguments, limits, request), null);
+                ended.accept(run(statement, arguments, limits, request, how.caller()), null);
             }
         } catch (Throwable e) {
             request.end(e);
@@ -180,11 +182,12 @@ public final class Statements {
         }
     }
 
-    private Execution administer(Statement statement, Value.Struct arguments, StatementLimits limits, Request request) {
+    private Execution administer(
+            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, Caller caller) {
         refuseNesting();
         calls.enter(closedError);
         try {
-            Result result = administration.run(statement, arguments, limits);
+            Result result = administration.run(statement, arguments, limits, caller);
             request.end(null);
             return new Execution(result, publishedCommit(), request, () -> {});
         } finally {

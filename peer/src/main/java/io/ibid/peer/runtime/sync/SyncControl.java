@@ -239,6 +239,11 @@ public final class SyncControl {
         onLoop(database::parametersChanged);
     }
 
+    /** Sets the longest delay between two attempts to dial an address; 0 restores the built-in backoff. */
+    public void setRetryIntervalMs(long intervalMs) {
+        loop.execute(() -> database.sync().setRetryIntervalMs(intervalMs));
+    }
+
     /** @throws IbidException {@code query/unsupported} when other peers could not accept the subscription */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
         SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
