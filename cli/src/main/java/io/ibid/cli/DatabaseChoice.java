@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -43,6 +44,32 @@ final class DatabaseChoice {
     StatementClient open() {
         Path folder = folder();
         return folder == null ? http() : new LocalStatementClient(local(folder));
+    }
+
+    /** Checks the options now, and opens the database when it is first asked for. */
+    Deferred openLater() {
+        folder();
+        return new Deferred();
+    }
+
+    /** A database that is not opened, and so not created, unless it is needed. */
+    final class Deferred implements Supplier<StatementClient>, AutoCloseable {
+        private @Nullable StatementClient client;
+
+        @Override
+        public StatementClient get() {
+            if (client == null) {
+                client = open();
+            }
+            return client;
+        }
+
+        @Override
+        public void close() {
+            if (client != null) {
+                client.close();
+            }
+        }
     }
 
     /** Opens what the options name; a folder without this database is an error. */

@@ -2,10 +2,11 @@ package io.ibid.cli;
 
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.documents.ExportFormat;
-import io.ibid.cli.documents.Exporter;
+import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.ProgressBar;
+import io.ibid.cli.transfer.ExportFormat;
+import io.ibid.cli.transfer.Exporter;
+import io.ibid.cli.transfer.Feedback;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -17,19 +18,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid export}: the documents of a collection into a file. */
+/** {@code ./ibid export}: a collection or a whole database into a file. */
 @Command(
         name = "export",
         description = {
-            "Write the documents of a collection to a file.",
-            "A name that ends with .json gets one JSON array, .csv a table, any other JSON lines.",
-            "All documents are of one moment; from a server they are so up to the length of one answer, 64 MiB, and"
-                    + " more come in parts that are each of a moment of their own.",
-            "A table has a column for each field of some document; objects and lists in it are JSON, absent fields and"
-                    + " null are empty cells."
+            "Write a collection or a whole database to a file.",
+            "The file's name selects the format: .ibid, .json, .jsonl, .csv or .tsv; a final .gz compresses it.",
+            "Only .ibid is lossless: it keeps counters, registers, binary values, attachments and indexes. The other formats warn of what they drop.",
+            "Each collection is a snapshot. With --url, one above 64 MiB is read in parts, each from its own snapshot."
         },
         footerHeading = "%nExamples:%n",
         footer = {
+            "  ./ibid export backup.ibid --data ./phone",
             "  ./ibid export cars.json --collection cars --data ./phone",
             "  ./ibid export cars.csv --collection cars --data ./phone",
             "  ./ibid export - --collection cars --where \"color = 'blue'\" --url http://127.0.0.1:4080 --api-key KEY"
@@ -38,8 +38,11 @@ final class ExportCommand implements Callable<Integer> {
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
-    @Option(names = "--collection", required = true, paramLabel = "C", description = "The collection to write.")
-    private String collection;
+    @Option(
+            names = "--collection",
+            paramLabel = "C",
+            description = "The collection to write. Default: all, in the ibid format.")
+    private @Nullable String collection;
 
     @Option(
             names = "--where",
@@ -50,8 +53,9 @@ final class ExportCommand implements Callable<Integer> {
 
     @Option(
             names = "--format",
-            paramLabel = "json|jsonl|csv",
-            description = "The form, where the file's name does not say it.")
+            paramLabel = "ibid|json|jsonl|csv|tsv",
+            description =
+                    "The format. Default: by the file's name, else jsonl for a collection and ibid for a database.")
     private @Nullable ExportFormat format;
 
     @Option(
@@ -68,17 +72,19 @@ final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
+        if (collection == null && !where.isBlank()) {
+            throw CommandFailure.usage("--where needs --collection");
+        }
         boolean isStdout = file.equals("-");
-        try (StatementClient client = database.openExisting();
-                ProgressBar progress = new ProgressBar(
-                        spec.commandLine().getErr(), "exporting", Console.showsProgress() && !isStdout)) {
-            Exporter exporter = new Exporter(client, collection, where, progress);
+        ExportFormat chosen = format == null ? ExportFormat.of(Path.of(file), collection == null) : format;
+        Feedback feedback =
+                new Feedback(spec.commandLine().getErr(), Console.showsProgress() && !isStdout, new Cancellation());
+        try (StatementClient client = database.openExisting()) {
+            Exporter exporter = new Exporter(client, collection, where, feedback);
             if (isStdout) {
-                exporter.write(out, format == null ? ExportFormat.JSONL : format, new Cancellation());
+                exporter.write(out, Console.printsToTerminal(), chosen);
             } else {
-                Path target = Path.of(file);
-                ExportFormat form = format == null ? ExportFormat.of(target) : format;
-                out.println(exporter.write(target, form, replaces, new Cancellation()));
+                out.println(exporter.write(Path.of(file), chosen, replaces));
             }
         }
         return 0;

@@ -122,7 +122,7 @@ class FolderCommandsTest {
                 .isZero();
         Ended again = run("import", cars.toString(), "--collection", "cars");
         assertThat(again.code()).isEqualTo(1);
-        assertThat(again.err()).startsWith("error: cars.json, the 2 documents from line 1 on: ");
+        assertThat(again.err()).startsWith("error: cars.json, line 1: the id 1 exists already in cars");
         Ended skipped = run("import", cars.toString(), "--collection", "cars", "--on-conflict", "nothing");
         assertThat(skipped.code()).isZero();
         assertThat(skipped.out()).startsWith("imported 0 documents into cars, 2 existed already");
@@ -147,12 +147,13 @@ class FolderCommandsTest {
     }
 
     @Test
-    void a_line_that_is_no_json_is_named_and_the_batches_before_it_stay() throws IOException {
+    void a_line_that_is_no_json_is_named_and_no_database_is_made() throws IOException {
         Path cars = folder.resolve("cars.jsonl");
         Files.writeString(cars, "{\"_id\":1}\n{\"_id\":2\n");
         Ended ended = run("import", cars.toString(), "--collection", "cars");
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.err()).startsWith("error: cars.jsonl, line 2: Not JSON");
+        assertThat(folder.resolve("data")).doesNotExist();
     }
 
     @Test

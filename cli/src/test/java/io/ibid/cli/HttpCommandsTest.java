@@ -184,7 +184,9 @@ class HttpCommandsTest {
                 .isZero();
         assertThat(array).content().isEqualTo("[\n{\"_id\":\"1\"},\n{\"_id\":\"2\"}\n]\n");
         assertThat(lines).content().isEqualTo("{\"_id\":\"1\"}\n{\"_id\":\"2\"}\n");
-        assertThat(server.requests.get(1).get("statement")).isEqualTo(Value.of("SELECT * FROM `cars` WHERE a = 1"));
+        assertThat(server.requests.get(1).get("statement"))
+                .isEqualTo(Value.of(
+                        "SELECT `cars`.*, field_types(`cars`) AS `~ibid_field_types` FROM `cars` WHERE a = 1"));
         assertThat(folder).isDirectoryNotContaining("glob:**.partial");
     }
 

@@ -27,8 +27,11 @@ import picocli.CommandLine.Model.OptionSpec;
 class ReleasedInterfaceTest {
     @Test
     void every_released_command_and_flag_is_there_and_no_further_flag_is_required() throws IOException {
-        assertThat(describe(Main.commandLine()))
-                .containsAll(resource("commands-0.1.0.txt").lines().toList());
+        List<String> current = describe(Main.commandLine());
+        // A command that no longer requires any flag still accepts every released call.
+        assertThat(resource("commands-0.1.0.txt").lines())
+                .allSatisfy(line ->
+                        assertThat(current).containsAnyOf(line, line.replaceFirst(" requires .*", " requires []")));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.ibid.cli.client;
 
-import io.ibid.cli.json.JsonPieces;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;

@@ -1,6 +1,9 @@
 package io.ibid.cli.client;
 
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ServerThreshold;
+import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Statements over {@code POST /api/v5/store/execute}, which servers and peers with an HTTP port answer. */
@@ -68,14 +72,7 @@ public final class HttpStatementClient implements StatementClient {
                 .put("statement", Value.of(statement))
                 .put("args", arguments)
                 .build();
-        HttpRequest.Builder request = HttpRequest.newBuilder(endpoint)
-                .header("Content-Type", "application/json")
-                .header("Accept", "application/json")
-                .POST(BodyPublishers.ofByteArray(Json.write(body).getBytes(StandardCharsets.UTF_8)));
-        if (apiKey != null) {
-            request.header("Authorization", "Bearer " + apiKey);
-        }
-        HttpResponse<InputStream> response = send(request.build(), cancellation);
+        HttpResponse<InputStream> response = send(post(body).header("Accept", "application/json"), cancellation);
         if (response.statusCode() != 200) {
             throw refusal(response);
         }
@@ -90,9 +87,71 @@ public final class HttpStatementClient implements StatementClient {
         return answer;
     }
 
+    /** The body is JSON, or CBOR where JSON would lose a binary value or exceed the server's limit with its escapes. */
+    private HttpRequest.Builder post(Value.Struct body) {
+        byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
+        boolean isCbor = holdsBinary(body) || ServerThreshold.HTTP_BODY_BYTES.isExceededBy(json.length);
+        return HttpRequest.newBuilder(endpoint)
+                .header("Content-Type", isCbor ? "application/cbor" : "application/json")
+                .POST(BodyPublishers.ofByteArray(isCbor ? Cbor.encode(body) : json));
+    }
+
+    private static boolean holdsBinary(Value value) {
+        return switch (value) {
+            case Value.Binary binary -> true;
+            case Value.Array array -> array.elements().stream().anyMatch(HttpStatementClient::holdsBinary);
+            case Value.Struct struct -> IntStream.range(0, struct.size()).anyMatch(i -> holdsBinary(struct.value(i)));
+            default -> false;
+        };
+    }
+
+    @Override
+    public @Nullable Content openAttachment(AttachmentId id) {
+        HttpResponse<InputStream> response =
+                send(HttpRequest.newBuilder(endpoint.resolve("../attachments/" + id)), new Cancellation());
+        if (response.statusCode() == 404) {
+            abort(response);
+            return null;
+        }
+        if (response.statusCode() != 200) {
+            throw refusal(response);
+        }
+        long length = response.headers()
+                .firstValueAsLong("Content-Length")
+                .orElseThrow(() ->
+                        CommandFailure.failure("the response with the attachment " + id + " has no Content-Length"));
+        return new Content(length, response.body());
+    }
+
+    @Override
+    public void addAttachment(InputStream content) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(endpoint.resolve("../attachments/upload"))
+                .header("Content-Type", "application/octet-stream")
+                .POST(BodyPublishers.ofInputStream(() -> content));
+        HttpResponse<InputStream> response = send(request, new Cancellation());
+        if (response.statusCode() != 200) {
+            throw CommandFailure.failure(
+                    "cannot upload an attachment: " + refusal(response).getMessage());
+        }
+        try (InputStream token = response.body()) {
+            token.readNBytes(PROBLEM_BYTES_MAX); // a response that was read to its end leaves the connection usable
+        } catch (IOException broken) {
+            throw unanswered(broken);
+        }
+    }
+
+    @Override
+    public boolean isRemote() {
+        return true;
+    }
+
     /** Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query. */
-    private HttpResponse<InputStream> send(HttpRequest request, Cancellation cancellation) {
-        CompletableFuture<HttpResponse<InputStream>> sent = http.sendAsync(request, BodyHandlers.ofInputStream());
+    private HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
+        if (apiKey != null) {
+            request.header("Authorization", "Bearer " + apiKey);
+        }
+        CompletableFuture<HttpResponse<InputStream>> sent =
+                http.sendAsync(request.build(), BodyHandlers.ofInputStream());
         cancellation.whenRequested(() -> sent.cancel(true));
         try {
             HttpResponse<InputStream> response = sent.get();

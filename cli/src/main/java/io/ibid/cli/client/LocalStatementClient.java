@@ -3,12 +3,15 @@ package io.ibid.cli.client;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,23 @@ public final class LocalStatementClient implements StatementClient {
             }
         });
         return observer::close;
+    }
+
+    @Override
+    public @Nullable Content openAttachment(AttachmentId id) {
+        try (HeldContent held = database.attachments().find(id).orElse(null)) {
+            return held == null ? null : new Content(held.length(), held.open());
+        }
+    }
+
+    @Override
+    public void addAttachment(InputStream content) {
+        database.attachments().add(content).close();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.ibid.cli.client;
 
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL. */
 public interface StatementClient extends AutoCloseable {
@@ -43,6 +46,19 @@ public interface StatementClient extends AutoCloseable {
         /** The query could not be run this time. */
         void failed(RuntimeException failure);
     }
+
+    /** The content of an attachment, whose stream the caller closes; null when the database does not have all of it. */
+    @Nullable
+    Content openAttachment(AttachmentId id);
+
+    /** The bytes of an attachment. */
+    record Content(long length, InputStream bytes) {}
+
+    /** Stores the rest of the stream as the content of an attachment. */
+    void addAttachment(InputStream content);
+
+    /** Whether the database is reached over HTTP. */
+    boolean isRemote();
 
     /** Where the database is, as a person would say it: a folder or a URL. */
     String place();

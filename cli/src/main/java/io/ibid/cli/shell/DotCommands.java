@@ -53,10 +53,14 @@ final class DotCommands {
             new Dot(".format", "[table|json]", "set the output format", DotCommands::format),
             new Dot(
                     ".import",
-                    "FILE COLLECTION",
-                    "insert the documents of a JSON, JSON lines or CSV file",
+                    "FILE [COLLECTION]",
+                    "insert the documents of a JSON, CSV or .ibid file",
                     Transfer::importFile),
-            new Dot(".export", "FILE COLLECTION", "write all documents to a file; - prints them", Transfer::exportFile),
+            new Dot(
+                    ".export",
+                    "FILE [COLLECTION]",
+                    "write a collection or the database to a file; - prints",
+                    Transfer::exportFile),
             new Dot(".quit", "", "exit; so does Ctrl-D", (session, rest) -> session.end()));
 
     List<Dot> all() {

@@ -4,9 +4,9 @@ import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.transfer.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import org.jline.terminal.Terminal;
@@ -53,6 +53,6 @@ public final class Shell {
     public static int script(
             InputStream in, PrintWriter out, PrintWriter err, StatementClient client, OutputFormat format) {
         StreamScreen screen = new StreamScreen(out, err, Console.columns());
-        return new Script(new InputStreamReader(in, StandardCharsets.UTF_8), new Session(client, screen, format)).run();
+        return new Script(TextReader.ofUnicode(in, "the input"), new Session(client, screen, format)).run();
     }
 }

@@ -1,10 +1,10 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.documents.DocumentSource;
-import io.ibid.cli.documents.ExportFormat;
-import io.ibid.cli.documents.Exporter;
-import io.ibid.cli.documents.Importer;
-import io.ibid.cli.terminal.ProgressBar;
+import io.ibid.cli.transfer.ExportFormat;
+import io.ibid.cli.transfer.Exporter;
+import io.ibid.cli.transfer.Feedback;
+import io.ibid.cli.transfer.ImportOptions;
+import io.ibid.cli.transfer.Importer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,35 +19,36 @@ final class Transfer {
 
     static void importFile(Session session, String rest) {
         List<String> words = words(rest);
-        if (words.size() != 2) {
-            throw DotCommands.usage(".import FILE COLLECTION");
+        if (words.isEmpty() || words.size() > 2) {
+            throw DotCommands.usage(".import FILE [COLLECTION]");
         }
-        try (DocumentSource file = DocumentSource.open(path(words.get(0)), false);
-                ProgressBar progress = new ProgressBar(
-                        session.screen().err(), "importing", session.screen().isInteractive())) {
-            Importer importer = new Importer(session.client(), words.get(1), Importer.Conflict.FAIL, progress);
-            session.screen().out().println(importer.run(file, session.cancellation()));
-        }
+        Importer importer = new Importer(
+                path(words.get(0)),
+                ImportOptions.into(words.size() == 2 ? words.get(1) : null),
+                feedback(session, true));
+        session.screen().out().println(importer.run(session::client));
     }
 
     static void exportFile(Session session, String rest) {
         List<String> words = words(rest);
-        if (words.size() != 2) {
-            throw DotCommands.usage(".export FILE COLLECTION");
+        if (words.isEmpty() || words.size() > 2) {
+            throw DotCommands.usage(".export FILE [COLLECTION]");
         }
+        String collection = words.size() == 2 ? words.get(1) : null;
+        boolean isScreen = words.get(0).equals("-");
         // Documents that go to the screen would run into the bar.
-        boolean isShown = session.screen().isInteractive() && !words.get(0).equals("-");
-        try (ProgressBar progress = new ProgressBar(session.screen().err(), "exporting", isShown)) {
-            Exporter exporter = new Exporter(session.client(), words.get(1), "", progress);
-            if (words.get(0).equals("-")) {
-                exporter.write(session.screen().out(), ExportFormat.JSONL, session.cancellation());
-            } else {
-                Path file = path(words.get(0));
-                session.screen()
-                        .out()
-                        .println(exporter.write(file, ExportFormat.of(file), false, session.cancellation()));
-            }
+        Exporter exporter = new Exporter(session.client(), collection, "", feedback(session, !isScreen));
+        if (isScreen) {
+            exporter.write(session.screen().out(), true, collection == null ? ExportFormat.IBID : ExportFormat.JSONL);
+        } else {
+            Path file = path(words.get(0));
+            session.screen().out().println(exporter.write(file, ExportFormat.of(file, collection == null), false));
         }
+    }
+
+    private static Feedback feedback(Session session, boolean mayShowProgress) {
+        return new Feedback(
+                session.screen().err(), mayShowProgress && session.screen().isInteractive(), session.cancellation());
     }
 
     /** A file as people write it; nobody expands the tilde for us here. */

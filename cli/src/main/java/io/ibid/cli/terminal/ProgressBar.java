@@ -42,10 +42,12 @@ public final class ProgressBar implements AutoCloseable {
                     .append((int) (share * 100))
                     .append(" %  ");
         }
-        line.append(Count.of(documents, "document"))
-                .append(", ")
-                .append(Count.number(Count.rate(documents, now)))
-                .append("/s");
+        if (documents > 0) {
+            line.append(Count.of(documents, "document"))
+                    .append(", ")
+                    .append(Count.number(Count.rate(documents, now)))
+                    .append("/s");
+        }
         err.print(line);
         err.flush();
     }

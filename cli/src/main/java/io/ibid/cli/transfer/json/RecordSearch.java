@@ -1,0 +1,174 @@
+package io.ibid.cli.transfer.json;
+
+import static io.ibid.core.threshold.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
+
+import com.fasterxml.jackson.core.JsonToken;
+import io.ibid.cli.transfer.file.InputFile;
+import io.ibid.cli.transfer.file.Warnings;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the records in a file that is one object: an API's response, a CouchDB dump, GeoJSON, or records under their ids. Takes one pass
+ * over that object and keeps only names. Where the object may as well be a document, it stays one, with a warning. One use.
+ */
+final class RecordSearch {
+    /** A list of this name holds the records, whatever stands beside it. */
+    private static final Set<String> RECORD_LISTS =
+            Set.of("data", "rows", "records", "results", "docs", "documents", "features", "hits");
+
+    /** Members that describe a response. Beside nothing but such members, a list of any name holds the records. */
+    private static final Pattern METADATA = Pattern.compile(
+            "(?i)(total|page|per_?page|next|prev|has_?|meta|mutated|[_@$]).*"
+                    + "|.*(count|cursor|version|token)|(generated|exported).*|(query)?type|(transaction|commit|request)_?id"
+                    + "|offset|limit|skip|size|links|paging|pagination|status|code|ok|success|errors?|warnings|message|kind|object|url");
+
+    private static final int DEPTH_MAX = 3;
+
+    private final JsonTokens tokens;
+    private final List<RecordList> lists = new ArrayList<>();
+    private final List<String> members = new ArrayList<>();
+    /** The names that all members of the top-level object have in common; null before the first member. */
+    private @Nullable Set<String> sharedNames;
+
+    /** @param firstNames the member names of the list's first element; empty for an empty list */
+    private record RecordList(RecordPath path, Set<String> firstNames) {
+        String name() {
+            return path.steps().getLast();
+        }
+
+        /** CouchDB wraps each document once more. */
+        RecordPath records() {
+            return firstNames.containsAll(List.of("id", "key", "doc")) ? path.then("doc") : path;
+        }
+    }
+
+    private RecordSearch(JsonTokens tokens) {
+        this.tokens = tokens;
+    }
+
+    static RecordPath find(InputFile file, Warnings warnings) {
+        if (file.name().isJsonLines()) {
+            return RecordPath.TOP;
+        }
+        try (JsonTokens tokens = new JsonTokens(file, warnings)) {
+            RecordSearch search = new RecordSearch(tokens);
+            return search.surveyLoneObject() ? search.choose(file, warnings) : RecordPath.TOP;
+        }
+    }
+
+    /** False as soon as the file turns out to be something else than one object without {@code _id}. */
+    private boolean surveyLoneObject() {
+        if (tokens.next() != JsonToken.START_OBJECT) {
+            return false;
+        }
+        for (String name = tokens.nextMember(); name != null; name = tokens.nextMember()) {
+            if (name.equals("_id")) {
+                return false;
+            }
+            if (IMPORT_SURVEYED_MEMBERS.isReachedBy(members.size())) {
+                tokens.skip();
+                continue;
+            }
+            members.add(name);
+            Set<String> names = survey(RecordPath.TOP.then(name));
+            if (sharedNames == null) {
+                sharedNames = names;
+            } else {
+                sharedNames.retainAll(names);
+            }
+        }
+        return tokens.next() == null;
+    }
+
+    /** Passes over the current value and notes the lists of objects in it. Returns the member names if the value is an object. */
+    private Set<String> survey(RecordPath path) {
+        if (tokens.isAt(JsonToken.START_OBJECT)) {
+            return surveyObject(path.steps().size() < DEPTH_MAX ? path : null);
+        }
+        if (tokens.isAt(JsonToken.START_ARRAY)) {
+            surveyList(path);
+        }
+        return new HashSet<>();
+    }
+
+    /** @param path null when lists inside the object are of no interest */
+    private Set<String> surveyObject(@Nullable RecordPath path) {
+        Set<String> names = new HashSet<>();
+        for (String name = tokens.nextMember(); name != null; name = tokens.nextMember()) {
+            boolean isSurveyed = !IMPORT_SURVEYED_MEMBERS.isReachedBy(names.size()) && names.add(name);
+            if (isSurveyed && path != null) {
+                survey(path.then(name));
+            } else {
+                tokens.skip();
+            }
+        }
+        return names;
+    }
+
+    private void surveyList(RecordPath path) {
+        String name = path.steps().getLast();
+        JsonToken first = tokens.next();
+        boolean isEmptyResult = first == JsonToken.END_ARRAY && (name.equals("items") || RECORD_LISTS.contains(name));
+        boolean hasRoom = !IMPORT_SURVEYED_MEMBERS.isReachedBy(lists.size());
+        if (hasRoom && (first == JsonToken.START_OBJECT || isEmptyResult)) {
+            lists.add(new RecordList(path, isEmptyResult ? Set.of() : surveyObject(null)));
+        }
+        for (JsonToken token = first; token != JsonToken.END_ARRAY; token = tokens.next()) {
+            tokens.skip();
+        }
+    }
+
+    private RecordPath choose(InputFile file, Warnings warnings) {
+        String oneObject = file.name() + " is one object";
+        String remedy = "; --records . imports the object as one document";
+        boolean areAllObjects = sharedNames != null && !sharedNames.isEmpty();
+        if (areAllObjects && members.size() > 1) {
+            warnings.add(oneObject + ", whose members are imported as documents, with their names as ids" + remedy);
+            return RecordPath.TOP.then(RecordPath.EVERY_MEMBER);
+        }
+        List<RecordList> wrapped = lists.stream().filter(this::holdsTheRecords).toList();
+        if (wrapped.size() == 1) {
+            RecordPath records = wrapped.getFirst().records();
+            List<String> others = membersBeside(records);
+            if (!others.isEmpty()) {
+                warnings.add(oneObject + "; the records under " + records + " are imported, without "
+                        + Warnings.shorten(String.join(", ", others), 200) + remedy);
+            }
+            return records;
+        }
+        if (!lists.isEmpty() || areAllObjects) {
+            String path = lists.isEmpty() ? "'*'" : lists.getFirst().records().toString();
+            warnings.add(oneObject
+                    + ", and is imported as one document; to import records inside it, name their path, such as --records "
+                    + path);
+        }
+        return RecordPath.TOP;
+    }
+
+    private boolean holdsTheRecords(RecordList list) {
+        boolean isAmongMetadata = membersBeside(list.path()).stream().allMatch(METADATA.asMatchPredicate());
+        boolean isOnlyListThere = lists.stream()
+                        .filter(other -> other.path()
+                                .steps()
+                                .getFirst()
+                                .equals(list.path().steps().getFirst()))
+                        .count()
+                == 1;
+        return !members.contains("id")
+                && isOnlyListThere
+                && (isAmongMetadata
+                        || (RECORD_LISTS.contains(list.name())
+                                && !list.firstNames().isEmpty()));
+    }
+
+    private List<String> membersBeside(RecordPath path) {
+        return members.stream()
+                .filter(name -> !name.equals(path.steps().getFirst()))
+                .toList();
+    }
+}
