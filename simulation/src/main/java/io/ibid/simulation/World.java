@@ -375,7 +375,7 @@ public final class World implements Cluster {
         secrets.restricted(peer.number());
         SimulatedPeer.Process process = peer.process();
         if (process != null) {
-            process.database().sync().restrictTo(scopes);
+            process.restrictTo(scopes);
         }
     }
 

@@ -135,7 +135,7 @@ public final class SimulatedPeer {
         Process started = new Process();
         process = started;
         network.open(address, started);
-        started.database.sync().restrictTo(scopes);
+        started.restrictTo(scopes);
         queries.forEach(query ->
                 started.database.sync().subscriptions().add(SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY)));
         started.database.sync().deliveries().expectRemotePeer();
@@ -240,6 +240,13 @@ public final class SimulatedPeer {
                             new Parameters(isServer, parameters),
                             config,
                             access));
+        }
+
+        /** Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to hold. */
+        public void restrictTo(SyncScopes scopes) {
+            if (!ablation.has(Ablation.Switch.NOSCOPE)) {
+                database.sync().restrictTo(scopes);
+            }
         }
 
         public Database database() {

@@ -106,7 +106,7 @@ final class SendStream {
         ScopedAccess access = context.host().access();
         RemotePeer remote = context.remote();
         String collection = key.collection();
-        if (!access.isInScope(remote, collection) && !context.isAblated(Ablation.Switch.NOSCOPE)) {
+        if (!access.isInScope(remote, collection)) {
             if (context.statistics().countWithheldByScope(collection) == 1) {
                 log.warn(
                         "Not sending collection {} to remote peer {}, which subscribes to it: its sync scope is {}",
