@@ -199,7 +199,7 @@ class CollectionTest {
         assertThatThrownBy(() -> cars.findById(1)
                         .update(document -> document.get("tags").get(0).set("a")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("`tags` is no list");
+                .hasMessageContaining("`tags` is not a list");
         assertThatThrownBy(() ->
                         cars.findById(1).update(document -> document.get("_id").set(2)))
                 .isInstanceOf(DittoException.StoreException.class)
