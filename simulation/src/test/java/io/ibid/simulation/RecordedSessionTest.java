@@ -257,7 +257,7 @@ class RecordedSessionTest extends SessionScene {
             case Message.Reset reset -> "RESET " + reset.reason() + " " + reset.collections();
             case Message.Recon recon -> {
                 kinds.add(recon.step().getClass().getSimpleName());
-                yield "RECON " + recon.query() + " " + recon.step();
+                yield "RECON " + recon.query() + " " + inRecordedNames(recon.step());
             }
             case Message.Held held -> {
                 kinds.add(held.holding().getClass().getSimpleName());
@@ -265,6 +265,11 @@ class RecordedSessionTest extends SessionScene {
             }
             default -> message.label();
         };
+    }
+
+    /** The recordings hold the {@code toString} of records, some of which were renamed since. */
+    private static String inRecordedNames(Object step) {
+        return step.toString().replace("SortKey[", "Place[").replace("Item[key=", "Item[place=");
     }
 
     private static String told(Message.@Nullable Milestone reached) {

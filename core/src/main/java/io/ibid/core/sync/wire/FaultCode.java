@@ -65,7 +65,7 @@ public enum FaultCode {
         };
     }
 
-    /** The name in docs/wire.md. */
+    /** The name in docs/sync.md. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
