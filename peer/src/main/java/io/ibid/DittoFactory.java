@@ -88,6 +88,7 @@ public final class DittoFactory {
                             ? SharedKey.parse(key)
                             : null;
             Value.Struct parameters = systemParameters(config);
+            // This also rejects an invalid parameter, before the directory is created.
             List<String> warnings = Parameters.warnings(parameters);
             DittoLogger.opening();
             warnings.forEach(warning -> SdkLog.LOG.warn("System parameters of the configuration: {}", warning));
