@@ -116,7 +116,7 @@ final class RemoteExecuteTest {
                     .isEqualTo(
                             isFirst
                                     ? "{}"
-                                    : "{\"code\":\"query/unsupported\",\"description\":\"this device answers no questions:"
+                                    : "{\"code\":\"query/unsupported\",\"description\":\"this device does not run remote queries:"
                                             + " enable_remote_query is false there\"}");
         }
         assertThat(result(ask("SYNC CONTEXT (PEERS WHERE peerKeyString = 'pkNobody') SELECT * FROM notes", "{}")))

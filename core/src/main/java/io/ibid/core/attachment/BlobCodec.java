@@ -7,12 +7,13 @@ import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * The frames of the channel of attachments, see docs/wire.md. Reading is total: it throws nothing but {@link BlobProtocolException}, and
+ * The frames of the channel of attachments, see docs/wire.md. Reading is total: it throws nothing but {@link MalformedException}, and
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {
@@ -111,7 +112,7 @@ final class BlobCodec {
     /** The messages of a frame. */
     static List<BlobMessage> messages(byte[] frame) {
         if (frame.length < HEADER_BYTES || frame[0] != CHANNEL || frame[1] != VERSION) {
-            throw new BlobProtocolException("a frame that is not of version 1 of the channel of attachments");
+            throw new MalformedException("a frame that is not of version 1 of the channel of attachments");
         }
         List<BlobMessage> messages = new ArrayList<>();
         ByteReader in = new ByteReader(frame, HEADER_BYTES, frame.length);
@@ -124,15 +125,15 @@ final class BlobCodec {
                     messages.add(message(type, in, frame));
                 }
             }
-        } catch (IbidException | IllegalArgumentException e) {
-            throw new BlobProtocolException("malformed: " + e.getMessage());
+        } catch (IbidException | IllegalArgumentException e) { // such as an invalid document id
+            throw new MalformedException(String.valueOf(e.getMessage()));
         }
         return messages;
     }
 
     private static BlobMessage message(int type, ByteReader in, byte[] frame) {
         if (type < WANT || type > DATA) {
-            throw new BlobProtocolException("the unknown message " + type);
+            throw new MalformedException("the unknown message " + type);
         }
         AttachmentId id = AttachmentId.of(in.bytes(AttachmentId.LENGTH));
         return switch (type) {
@@ -145,7 +146,7 @@ final class BlobCodec {
             case HAVE -> {
                 long length = in.varint();
                 if (length < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length)) {
-                    throw new BlobProtocolException("a content of " + Long.toUnsignedString(length) + " bytes");
+                    throw new MalformedException("a content of " + Long.toUnsignedString(length) + " bytes");
                 }
                 byte[] root = in.bytes(TreeHash.BYTES);
                 yield new BlobMessage.Have(
@@ -161,7 +162,7 @@ final class BlobCodec {
                 int from = in.varint(Integer.MAX_VALUE);
                 int count = in.varint(Integer.MAX_VALUE - from);
                 if (count == 0) {
-                    throw new BlobProtocolException("an ASK for nothing");
+                    throw new MalformedException("an ASK for nothing");
                 }
                 yield new BlobMessage.Ask(id, new BlobMessage.Range(from, count));
             }
@@ -179,7 +180,7 @@ final class BlobCodec {
     private static int length(ByteReader in, int max) {
         int length = in.count(1);
         if (length > max) {
-            throw new BlobProtocolException(length + " bytes where at most " + max + " may be");
+            throw new MalformedException(length + " bytes where at most " + max + " may be");
         }
         return length;
     }
@@ -191,7 +192,7 @@ final class BlobCodec {
     private static DocumentKey reference(ByteReader in) {
         String collection = in.text();
         if (collection.length() > COLLECTION_BYTES_MAX) {
-            throw new BlobProtocolException("the name of a collection of " + collection.length() + " characters");
+            throw new MalformedException("the name of a collection of " + collection.length() + " characters");
         }
         return new DocumentKey(collection, DocumentId.ofBytes(blob(in, DocumentId.BYTES_MAX)));
     }
@@ -200,7 +201,7 @@ final class BlobCodec {
     private static List<BlobMessage.Range> ranges(ByteReader in, int chunks) {
         int size = in.count(2);
         if (ChannelThreshold.ATTACHMENT_OFFERED_RANGES.isExceededBy(size)) {
-            throw new BlobProtocolException(
+            throw new MalformedException(
                     size + " ranges where at most " + ChannelThreshold.ATTACHMENT_OFFERED_RANGES.value() + " may be");
         }
         List<BlobMessage.Range> ranges = new ArrayList<>(size);
@@ -209,7 +210,7 @@ final class BlobCodec {
             int from = end + in.varint(chunks - end);
             int count = in.varint(chunks - from);
             if (count == 0) {
-                throw new BlobProtocolException("an empty range");
+                throw new MalformedException("an empty range");
             }
             end = from + count;
             ranges.add(new BlobMessage.Range(from, count));

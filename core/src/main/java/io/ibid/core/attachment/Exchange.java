@@ -2,6 +2,7 @@ package io.ibid.core.attachment;
 
 import io.ibid.core.env.Channel;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.MalformedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class Exchange implements Channel {
         neighbour.blame(what);
     }
 
-    /** A frame has come. Throws {@link BlobProtocolException} when the partner must not have sent it. */
+    /** A frame has come. Throws {@link MalformedException} when the partner must not have sent it. */
     @Override
     public void received(byte[] frame) {
         List<BlobMessage> messages = BlobCodec.messages(frame);

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -153,7 +154,7 @@ final class Serving {
     void on(BlobMessage.Ask ask) {
         if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(
                 ask.chunks().count())) {
-            throw new BlobProtocolException("an ASK for " + ask.chunks().count() + " chunks; "
+            throw new MalformedException("an ASK for " + ask.chunks().count() + " chunks; "
                     + ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.value() + " are allowed");
         }
         enqueue(ask.id(), false, ask.chunks());

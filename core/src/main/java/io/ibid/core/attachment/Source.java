@@ -1,6 +1,7 @@
 package io.ibid.core.attachment;
 
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.value.MalformedException;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +49,7 @@ final class Source {
                 return null; // the rest of the answer to an earlier request, which was given up
             }
             if (piece.offset() != filled || piece.length() == 0 || piece.length() > length - filled) {
-                throw new BlobProtocolException("a piece of a chunk that does not follow the one before");
+                throw new MalformedException("a piece of a chunk that does not follow the one before");
             }
             if (piece.length() == length) {
                 return piece;

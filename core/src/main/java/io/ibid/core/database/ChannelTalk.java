@@ -1,6 +1,5 @@
 package io.ibid.core.database;
 
-import io.ibid.core.attachment.BlobProtocolException;
 import io.ibid.core.env.Channel;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.value.MalformedException;
@@ -16,7 +15,7 @@ record ChannelTalk(String subject, Channel channel) implements Channel {
     public void received(byte[] frame) {
         try {
             channel.received(frame);
-        } catch (MalformedException | BlobProtocolException e) {
+        } catch (MalformedException e) {
             throw new ProtocolException("on the channel of " + subject + ": " + e.getMessage());
         }
     }

@@ -37,9 +37,9 @@ final class Answering {
 
     void admit(RemoteMessage.Ask question) {
         if (!neighbour.isServer() || !neighbour.isDialled()) {
-            refuse(question.number(), "this device answers only the servers that it has dialled");
+            refuse(question.number(), "this device accepts remote queries only from servers that it has dialled");
         } else if (queue.size() >= queries.waitingMax()) {
-            refuse(question.number(), "too many questions wait at this device");
+            refuse(question.number(), "too many remote queries are queued on this device (max_open_remote_query_requests); retry later");
         } else {
             queue.add(question);
             answerNext();

@@ -70,7 +70,7 @@ public final class Exchange implements Channel {
         if (answering != null) {
             answering.close();
         }
-        Reply gone = refusal("the connection to the device broke before it had answered");
+        Reply gone = refusal("the connection to the device was lost before it responded");
         List.copyOf(waiting.keySet()).forEach(number -> end(number, gone));
     }
 
@@ -101,7 +101,7 @@ public final class Exchange implements Channel {
 
     private void giveUp(long number, RemoteQueries.Terms terms) {
         neighbour.send(RemoteCodec.frame(new RemoteMessage.Cancel(number)));
-        end(number, refusal("the device did not answer within " + terms.timeoutMs() / 1_000 + " s"));
+        end(number, refusal("the device did not respond within " + terms.timeoutMs() / 1_000 + " s"));
     }
 
     private void take(RemoteMessage.Part part) {
@@ -111,7 +111,7 @@ public final class Exchange implements Channel {
         }
         if (!question.terms().room().test(part.bytes().length)) {
             neighbour.send(RemoteCodec.frame(new RemoteMessage.Cancel(part.number())));
-            end(part.number(), refusal("the answers to this question take too much memory; LIMIT their rows"));
+            end(part.number(), refusal("the responses to this remote query take too much memory; LIMIT their rows"));
             return;
         }
         question.body().bytes(part.bytes());

@@ -8,7 +8,7 @@ public interface Respondent {
 
     /** That of a peer which has nothing to run statements with. */
     Respondent NOBODY = (question, done) -> {
-        done.accept(new Reply.Refused(ErrorCode.QUERY_UNSUPPORTED.text(), "this device answers no questions"));
+        done.accept(new Reply.Refused(ErrorCode.QUERY_UNSUPPORTED.text(), "this device does not run remote queries"));
         return () -> {};
     };
 

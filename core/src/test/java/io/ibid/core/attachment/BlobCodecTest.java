@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -79,7 +80,7 @@ class BlobCodecTest {
             })
     void what_is_no_frame_of_ours_is_refused(String hex) {
         assertThatThrownBy(() -> BlobCodec.messages(HexFormat.of().parseHex(hex)))
-                .isInstanceOf(BlobProtocolException.class);
+                .isInstanceOf(MalformedException.class);
     }
 
     @Test
@@ -94,7 +95,7 @@ class BlobCodecTest {
 
     private static void refuses(String message) {
         assertThatThrownBy(() -> BlobCodec.messages(HexFormat.of().parseHex(HEAD + message)))
-                .isInstanceOf(BlobProtocolException.class);
+                .isInstanceOf(MalformedException.class);
     }
 
     @Test
@@ -117,7 +118,7 @@ class BlobCodecTest {
             frame = Arrays.copyOf(frame, random.nextInt(frame.length + 3));
             try {
                 BlobCodec.messages(frame);
-            } catch (BlobProtocolException e) {
+            } catch (MalformedException e) {
                 refused++;
             }
         }

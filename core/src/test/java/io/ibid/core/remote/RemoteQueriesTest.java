@@ -105,7 +105,7 @@ class RemoteQueriesTest {
         pair.deliver();
         assertThat(replies)
                 .containsExactly(new Reply.Refused(
-                        "query/unsupported", "this device answers only the servers that it has dialled"));
+                        "query/unsupported", "this device accepts remote queries only from servers that it has dialled"));
         pair.atServer.closed();
         isDialled = true;
         isServer = false;
@@ -129,7 +129,7 @@ class RemoteQueriesTest {
         pair.deliver();
         assertThat(open).hasSize(2);
         assertThat(replies)
-                .containsExactly(new Reply.Refused("query/unsupported", "too many questions wait at this device"));
+                .containsExactly(new Reply.Refused("query/unsupported", "too many remote queries are queued on this device (max_open_remote_query_requests); retry later"));
         while (!open.isEmpty()) {
             open.removeFirst().accept(new Reply.Answered(new byte[3]));
             pair.deliver();
@@ -179,9 +179,9 @@ class RemoteQueriesTest {
         assertThat(replies)
                 .extracting(reply -> ((Reply.Refused) reply).description())
                 .containsExactly(
-                        "the device did not answer within 90 s",
-                        "the answers to this question take too much memory; LIMIT their rows",
-                        "the connection to the device broke before it had answered",
+                        "the device did not respond within 90 s",
+                        "the responses to this remote query take too much memory; LIMIT their rows",
+                        "the connection to the device was lost before it responded",
                         "the device is not connected any more");
     }
 

@@ -92,7 +92,7 @@ public final class Inquiries implements SystemCollection {
      */
     public Inquiry ask(String text, Value.Struct arguments, boolean strict, long bytesMax) {
         if (!isServer) {
-            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "only a server asks other devices; this is a device");
+            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "only a server can send remote queries; this peer is a device");
         }
         RemoteQuery query = StatementThread.prepare(
                 text, () -> RemoteQuery.prepare(text, database.settings().options(strict)));

@@ -70,7 +70,7 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
         if (!values.get(Catalogue.ENABLE_REMOTE_QUERY)) {
             done.accept(new Reply.Refused(
                     ErrorCode.QUERY_UNSUPPORTED.text(),
-                    "this device answers no questions: enable_remote_query is false there"));
+                    "this device does not run remote queries: enable_remote_query is false there"));
             return () -> {};
         }
         AtomicBoolean cancelled = new AtomicBoolean();
@@ -95,7 +95,7 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
                 if (rows.size() > bytesMax) {
                     throw new IbidException(
                             ErrorCode.QUERY_EXECUTION,
-                            "the answer takes more than " + bytesMax
+                            "the response takes more than " + bytesMax
                                     + " bytes (remote_query_response_size_limit_bytes); LIMIT its rows");
                 }
             }
@@ -103,8 +103,8 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
         } catch (IbidException e) {
             return new Reply.Refused(e.code().text(), String.valueOf(e.getMessage()));
         } catch (Throwable e) { // the server hears that it failed, and the thread lives on
-            LOG.error("A question of the server could not be answered", e);
-            return new Reply.Refused(ErrorCode.QUERY_EXECUTION.text(), "the device failed; its log tells more");
+            LOG.error("A remote query from the server failed", e);
+            return new Reply.Refused(ErrorCode.QUERY_EXECUTION.text(), "the remote query failed on the device; see the device's log");
         }
     }
 
