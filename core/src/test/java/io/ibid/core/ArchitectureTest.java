@@ -48,15 +48,17 @@ class ArchitectureTest {
         IMPORTS.put("index", List.of("query", "storage", "value", "env"));
         IMPORTS.put("store", List.of("index", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
-        IMPORTS.put("attachment", List.of("store", "value", "env"));
-        IMPORTS.put("sync", List.of("store", "settings", "query", "crdt", "storage", "value", "env"));
-        IMPORTS.put("remote", List.of("value", "env"));
-        IMPORTS.put("mesh", List.of("value", "env"));
+        IMPORTS.put("channel", List.of("store", "value", "env"));
+        IMPORTS.put("attachment", List.of("channel", "store", "value", "env"));
+        IMPORTS.put("sync", List.of("channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
+        IMPORTS.put("remote", List.of("channel", "value", "env"));
+        IMPORTS.put("mesh", List.of("channel", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
         IMPORTS.put(
                 "database",
                 List.of(
                         "attachment",
+                        "channel",
                         "crdt",
                         "env",
                         "index",

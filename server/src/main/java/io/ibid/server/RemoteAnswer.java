@@ -1,11 +1,11 @@
 package io.ibid.server;
 
-import io.ibid.core.remote.AnswerRows;
-import io.ibid.core.remote.Reply;
+import io.ibid.core.remote.RemoteResponse;
+import io.ibid.core.remote.ResponseRows;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.remote.PeerAnswer;
+import io.ibid.peer.runtime.remote.PeerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements Answer {
 
     /** Encodes what has come; a device that cannot be understood has an error of its own. */
-    static RemoteAnswer of(List<PeerAnswer> answers, Spool out) {
+    static RemoteAnswer of(List<PeerResponse> answers, Spool out) {
         String separator = "";
-        for (PeerAnswer answer : answers) {
+        for (PeerResponse answer : answers) {
             write(out, separator + "{\"peer\":" + Json.write(Value.of(answer.peerKey())) + ",\"items\":[");
-            Value.Struct.Builder rest = items(answer.reply(), out);
+            Value.Struct.Builder rest = items(answer.response(), out);
             rest.put("elapsedMilliseconds", Value.of(answer.elapsedMs()));
             write(out, "]," + Json.write(rest.build()).substring(1));
             separator = ",";
@@ -32,12 +32,12 @@ record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements 
     }
 
     /** Writes the rows, and gives what there is to say about them. */
-    private static Value.Struct.Builder items(Reply reply, Spool out) {
+    private static Value.Struct.Builder items(RemoteResponse reply, Spool out) {
         return switch (reply) {
-            case Reply.Refused(String code, String description) -> failed(code, description);
-            case Reply.Answered(byte[] body) -> {
+            case RemoteResponse.Failed(String code, String description) -> failed(code, description);
+            case RemoteResponse.Rows(byte[] body) -> {
                 try {
-                    AnswerRows rows = new AnswerRows(body);
+                    ResponseRows rows = new ResponseRows(body);
                     StringBuilder text = new StringBuilder(1024);
                     for (Value.Struct row = rows.next(); row != null; row = rows.next()) {
                         Json.append(text, row);

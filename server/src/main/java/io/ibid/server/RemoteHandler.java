@@ -6,7 +6,7 @@ import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
-import io.ibid.peer.runtime.remote.Inquiry;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -59,9 +59,9 @@ final class RemoteHandler {
     }
 
     private Answer ask(ExecuteRequest request, boolean strict, ClientWatch client) throws InterruptedException {
-        try (Inquiry inquiry =
-                database.ask(request.statement(), request.arguments(), strict, HTTP_REMOTE_RESPONSES_BYTES.value())) {
-            while (!inquiry.await(WATCH_EVERY_MS)) {
+        try (RemoteQueryCall call = database.remoteQuery(
+                request.statement(), request.arguments(), strict, HTTP_REMOTE_RESPONSES_BYTES.value())) {
+            while (!call.await(WATCH_EVERY_MS)) {
                 client.begin();
                 if (client.isGone()) {
                     throw new ClientGoneException();
@@ -69,7 +69,7 @@ final class RemoteHandler {
             }
             Spool rows = new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
             try {
-                return RemoteAnswer.of(inquiry.answers(), rows);
+                return RemoteAnswer.of(call.responses(), rows);
             } catch (Throwable e) {
                 rows.close();
                 throw e;

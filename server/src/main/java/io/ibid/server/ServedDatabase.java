@@ -3,7 +3,7 @@ package io.ibid.server;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.remote.Inquiry;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ interface ServedDatabase {
      * @param bytesMax of all answers together
      * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement
      */
-    Inquiry ask(String statement, Value.Struct arguments, boolean strict, long bytesMax);
+    RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax);
 
     /** The kind of a statement, {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
     QueryType typeOf(String statement);

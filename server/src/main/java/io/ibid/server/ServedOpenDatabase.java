@@ -8,7 +8,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.remote.Inquiry;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -46,8 +46,8 @@ final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
-    public Inquiry ask(String statement, Value.Struct arguments, boolean strict, long bytesMax) {
-        return database.inquiries().ask(statement, arguments, strict, bytesMax);
+    public RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax) {
+        return database.remoteQueries().send(statement, arguments, strict, bytesMax);
     }
 
     @Override

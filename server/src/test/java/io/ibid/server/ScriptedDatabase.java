@@ -6,7 +6,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.remote.Inquiry;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.AbstractList;
@@ -67,7 +67,7 @@ final class ScriptedDatabase implements ServedDatabase {
     }
 
     @Override
-    public Inquiry ask(String statement, Value.Struct given, boolean strict, long bytesMax) {
+    public RemoteQueryCall remoteQuery(String statement, Value.Struct given, boolean strict, long bytesMax) {
         throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "no devices here");
     }
 

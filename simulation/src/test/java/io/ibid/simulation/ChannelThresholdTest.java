@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.attachment.Content;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
-import io.ibid.core.remote.Question;
 import io.ibid.core.remote.RemoteQueries;
-import io.ibid.core.remote.Reply;
+import io.ibid.core.remote.RemoteRequest;
+import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.FaultCode;
@@ -111,21 +111,21 @@ class ChannelThresholdTest {
             lab.start(server, List.of());
             lab.start(device, List.of(server));
             lab.run(1_000);
-            remoteQueries(device).answerWith((question, done) -> {
-                done.accept(new Reply.Answered(bytes(Integer.parseInt(question.statement()))));
+            remoteQueries(device).setHandler((question, done) -> {
+                done.accept(new RemoteResponse.Rows(bytes(Integer.parseInt(question.statement()))));
                 return () -> {};
             });
-            List<Reply> replies = new ArrayList<>();
-            RemoteQueries.Terms terms = new RemoteQueries.Terms(90_000, bytes -> true);
+            List<RemoteResponse> replies = new ArrayList<>();
+            RemoteQueries.Limits terms = new RemoteQueries.Limits(90_000, bytes -> true);
             for (String statement : List.of("x".repeat(1_000_000), "200000", "0", "3000", "17")) {
-                Question question = new Question(statement, false, Value.Struct.EMPTY);
-                remoteQueries(server).ask(device.peerKey(), question, terms, replies::add);
+                RemoteRequest question = new RemoteRequest(statement, false, Value.Struct.EMPTY);
+                remoteQueries(server).send(device.peerKey(), question, terms, replies::add);
             }
 
             runUntil(lab, () -> replies.size() == 5);
             assertThat(replies.removeFirst()).asString().contains("more than 1000000 bytes");
             assertThat(replies)
-                    .map(reply -> ((Reply.Answered) reply).body())
+                    .map(reply -> ((RemoteResponse.Rows) reply).body())
                     .containsExactly(bytes(200_000), bytes(0), bytes(3_000), bytes(17));
         }
     }

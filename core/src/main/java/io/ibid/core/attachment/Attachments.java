@@ -1,5 +1,8 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.IbidException;
@@ -13,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The contents of attachments of one database: what is here, what comes, what goes. Loop only, but for what says otherwise. */
-public final class Attachments {
+/** Stores, fetches and serves the attachment contents of one database. Loop only, unless a method says otherwise. */
+public final class Attachments implements SideChannel {
     private final Env env;
     private final BlobTable table;
     private final Inventory inventory;
@@ -129,7 +132,7 @@ public final class Attachments {
     }
 
     /**
-     * Wants a content to be here. The listener is told at once when it is, else when it has come, from whichever partner has it, however
+     * Wants a content to be here. The listener is told at once when it is, else when it has come, from whichever remote peer has it, however
      * long that takes.
      *
      * @param length what the token says
@@ -154,12 +157,17 @@ public final class Attachments {
         fetches.cancel(id, listener);
     }
 
-    /** A partner is there. */
-    public Exchange connected(Neighbour neighbour) {
-        return fetches.connected(neighbour);
+    @Override
+    public ChannelId id() {
+        return ChannelId.ATTACHMENTS;
     }
 
-    /** The database closes: what is under way fails with this. */
+    @Override
+    public Handler open(ChannelLink link) {
+        return fetches.connected(link);
+    }
+
+    /** The database closes: what is in flight fails with this. */
     public void close(IbidException cause) {
         fetches.close(cause);
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.channel.ChannelId;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -17,15 +18,10 @@ import java.util.List;
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {
-    /** The channel's number. */
-    static final int CHANNEL = 2;
-
     static final int TTL_MAX = 5;
     /** So much of a chunk is in one frame, that documents need not wait for a whole one. */
     static final int PIECE_BYTES = 16 << 10;
 
-    private static final int VERSION = 0x10;
-    private static final int HEADER_BYTES = 2;
     private static final int SKIPPABLE_FROM = 128;
     private static final int PATH_BYTES_MAX = 64 * TreeHash.BYTES;
     private static final int COLLECTION_BYTES_MAX = 4 << 10;
@@ -43,7 +39,7 @@ final class BlobCodec {
 
     /** One message as a frame. */
     static byte[] frame(BlobMessage message) {
-        ByteWriter out = new ByteWriter(128).u8(CHANNEL).u8(VERSION);
+        ByteWriter out = ChannelId.ATTACHMENTS.newFrame(128);
         switch (message) {
             case BlobMessage.Want want -> {
                 start(out, WANT, want.id()).u8(want.ttl()).u8(want.reference() == null ? 0 : 1);
@@ -88,7 +84,7 @@ final class BlobCodec {
 
     /** The frame of a piece of a chunk whose bytes are still to be put into its end: most of what is sent is this, and is not copied. */
     static byte[] room(AttachmentId id, int chunk, int offset, int count) {
-        byte[] head = start(new ByteWriter(64).u8(CHANNEL).u8(VERSION), DATA, id)
+        byte[] head = start(ChannelId.ATTACHMENTS.newFrame(64), DATA, id)
                 .varint(chunk)
                 .varint(offset)
                 .varint(count)
@@ -111,11 +107,8 @@ final class BlobCodec {
 
     /** The messages of a frame. */
     static List<BlobMessage> messages(byte[] frame) {
-        if (frame.length < HEADER_BYTES || frame[0] != CHANNEL || frame[1] != VERSION) {
-            throw new MalformedException("a frame that is not of version 1 of the channel of attachments");
-        }
         List<BlobMessage> messages = new ArrayList<>();
-        ByteReader in = new ByteReader(frame, HEADER_BYTES, frame.length);
+        ByteReader in = ChannelId.ATTACHMENTS.body(frame);
         try {
             while (in.remaining() > 0) {
                 int type = in.u8();

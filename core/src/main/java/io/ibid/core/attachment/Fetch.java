@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One content on its way here, for listeners or for neighbours who asked for it. First somebody says what it is: its length and the root
+ * One content on its way here, for listeners or for remote peers who asked for it. First somebody says what it is: its length and the root
  * of its tree, which the id proves. Then come the pages of hashes, which the root proves, and the chunks, which the hashes prove, each
  * from any source that has it; what is wrong costs one message and its source. It ends when all is here, when nobody wants it, or when
  * no document refers to it any more. Loop only.
@@ -81,23 +81,23 @@ final class Fetch {
 
     // ---- sources
 
-    void on(Exchange exchange, BlobMessage.None none) {
-        Source source = sources.of(exchange);
+    void on(AttachmentPeer peer, BlobMessage.None none) {
+        Source source = sources.of(peer);
         if (source != null) {
             sources.rest(source);
             all.assign();
         }
     }
 
-    void on(Exchange exchange, BlobMessage.Have have) {
-        if (ended || sources.isLiar(exchange)) {
+    void on(AttachmentPeer peer, BlobMessage.Have have) {
+        if (ended || sources.isLiar(peer)) {
             return;
         }
         if (!AttachmentId.ofContent(have.root(), have.length()).equals(id)) {
-            lied(exchange, "says that " + id + " has a root that does not belong to it");
+            lied(peer, "says that " + id + " has a root that does not belong to it");
             return;
         }
-        sources.offers(exchange, have.ranges());
+        sources.offers(peer, have.ranges());
         open(have);
         all.assign();
     }
@@ -139,7 +139,7 @@ final class Fetch {
         sources.resume(opened.present);
         savedBytes = opened.bytesPresent();
         savedMs = all.now();
-        all.tellNeighbours(id);
+        all.announce(id);
         if (opened.isComplete()) {
             complete();
         } else {
@@ -150,17 +150,17 @@ final class Fetch {
         }
     }
 
-    void left(Exchange exchange) {
-        if (sources.remove(exchange)) {
+    void left(AttachmentPeer peer) {
+        if (sources.remove(peer)) {
             checkpoint();
             all.assign();
         }
     }
 
-    private void lied(Exchange exchange, String what) {
-        LOG.warn("{} {}", exchange.name(), what);
-        exchange.blame(what);
-        sources.liar(exchange);
+    private void lied(AttachmentPeer peer, String what) {
+        LOG.warn("{} {}", peer.name(), what);
+        peer.reportFault(what);
+        sources.liar(peer);
     }
 
     /** Asks one source for one more thing, while it has room; whether something was asked. */
@@ -171,9 +171,9 @@ final class Fetch {
 
     // ---- answers
 
-    void on(Exchange exchange, BlobMessage.Hashes message) {
+    void on(AttachmentPeer peer, BlobMessage.Hashes message) {
         Landing open = landing;
-        Source source = sources.of(exchange);
+        Source source = sources.of(peer);
         if (open == null || source == null || source.askedPage != message.page() || ended) {
             return;
         }
@@ -185,19 +185,19 @@ final class Fetch {
                 ? hash.rootOf(hash.root(message.hashes()), page, open.shape.pages(), message.path())
                 : null;
         if (root == null || !Arrays.equals(root, open.root())) {
-            lied(exchange, "has sent wrong hashes of the attachment " + id);
+            lied(peer, "has sent wrong hashes of the attachment " + id);
         } else if (!open.leaves.has(page)) {
             open.leaves.put(page, message.hashes());
             if (open.leaves.isComplete()) {
-                all.tellNeighbours(id);
+                all.announce(id);
             }
         }
         all.assign();
     }
 
-    void on(Exchange exchange, BlobMessage.Data data) {
+    void on(AttachmentPeer peer, BlobMessage.Data data) {
         Landing open = landing;
-        Source source = sources.of(exchange);
+        Source source = sources.of(peer);
         Source.Pieces pieces = source == null ? null : source.asked.get(data.chunk());
         if (open == null || source == null || pieces == null || ended) {
             return; // asked for once, and not any more
@@ -229,7 +229,7 @@ final class Fetch {
             if (!open.present.get(chunk)) {
                 sources.untake(chunk);
             }
-            lied(source.exchange, "has sent a wrong chunk " + chunk + " of the attachment " + id);
+            lied(source.peer, "has sent a wrong chunk " + chunk + " of the attachment " + id);
             all.assign();
         }
     }
@@ -313,7 +313,7 @@ final class Fetch {
     private void complete() {
         Landing open = landing;
         if (open == null || saves || !open.leaves.isComplete()) {
-            return; // comes back when what is under way is done
+            return; // comes back when what is in flight is done
         }
         stop();
         completes = true;

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * All fetches of one database and the neighbours that they may come from. Neighbours are asked at once, and every few seconds anew as long
+ * All fetches of one database and the remote peers that they may come from. Remote peers are asked at once, and every few seconds anew as long
  * as they have nothing; together the fetches keep a bounded number of requests in flight, taking turns. Loop only.
  */
 final class Fetches {
@@ -34,9 +35,9 @@ final class Fetches {
     private final Writer writer;
     private final Pins pins;
     private final SortedMap<AttachmentId, Fetch> byId = new TreeMap<>();
-    private final List<Exchange> exchanges = new ArrayList<>();
+    private final List<AttachmentPeer> peers = new ArrayList<>();
     private final SortedSet<AttachmentId> grown = new TreeSet<>();
-    private int underWay;
+    private int inFlight;
     private boolean assigns;
     private boolean assignsAgain;
     private boolean tells;
@@ -53,27 +54,27 @@ final class Fetches {
         return inventory.env.clock().monotonicMs();
     }
 
-    // ---- neighbours
+    // ---- remote peers
 
-    Exchange connected(Neighbour neighbour) {
-        Exchange exchange = new Exchange(neighbour, this, inventory);
-        exchanges.add(exchange);
-        byId.values().forEach(fetch -> want(exchange, fetch));
-        return exchange;
+    AttachmentPeer connected(ChannelLink link) {
+        AttachmentPeer peer = new AttachmentPeer(link, this, inventory);
+        peers.add(peer);
+        byId.values().forEach(fetch -> want(peer, fetch));
+        return peer;
     }
 
-    void left(Exchange exchange) {
-        exchanges.remove(exchange);
-        List.copyOf(byId.values()).forEach(fetch -> fetch.left(exchange));
+    void disconnected(AttachmentPeer peer) {
+        peers.remove(peer);
+        List.copyOf(byId.values()).forEach(fetch -> fetch.left(peer));
     }
 
-    private void want(Exchange exchange, Fetch fetch) {
-        exchange.send(new BlobMessage.Want(fetch.id, fetch.ttl, inventory.reference(fetch.id)));
+    private void want(AttachmentPeer peer, Fetch fetch) {
+        peer.send(new BlobMessage.Want(fetch.id, fetch.ttl, inventory.reference(fetch.id)));
     }
 
     /** What is here of the content has changed. */
-    void tellNeighbours(AttachmentId id) {
-        exchanges.forEach(exchange -> exchange.tell(id));
+    void announce(AttachmentId id) {
+        peers.forEach(peer -> peer.announce(id));
     }
 
     /** A chunk more of it can be had; those who want it are told of several at once. */
@@ -86,7 +87,7 @@ final class Fetches {
                 tells = false;
                 List<AttachmentId> told = List.copyOf(grown);
                 grown.clear();
-                told.forEach(this::tellNeighbours);
+                told.forEach(this::announce);
             });
         }
     }
@@ -105,12 +106,12 @@ final class Fetches {
         }
         Fetch fetch = new Fetch(this, id, ttl);
         byId.put(id, fetch);
-        exchanges.forEach(exchange -> want(exchange, fetch));
+        peers.forEach(peer -> want(peer, fetch));
         keepTicking();
         return fetch;
     }
 
-    /** A neighbour wants what is not here: looks for it, since a document here refers to it. */
+    /** A remote peer wants what is not here: looks for it, since a document here refers to it. */
     void relay(AttachmentId id, int ttl) {
         if (!byId.containsKey(id) && !ChannelThreshold.ATTACHMENT_RELAYED_FETCHES.isReachedBy(byId.size())) {
             start(id, ttl);
@@ -135,41 +136,42 @@ final class Fetches {
         return fetch == null ? null : fetch.landing();
     }
 
-    /** What of a content under way can be had here; null for nothing yet. */
+    /** What of a content in flight can be had here; null for nothing yet. */
     BlobMessage.@Nullable Have have(AttachmentId id) {
         Landing landing = landing(id);
         return landing == null || !landing.leaves.isComplete()
                 ? null
-                : new BlobMessage.Have(id, landing.shape.length(), landing.root(), Serving.ranges(landing.present));
+                : new BlobMessage.Have(
+                        id, landing.shape.length(), landing.root(), AttachmentSender.ranges(landing.present));
     }
 
-    // ---- answers
+    // ---- responses
 
-    void on(Exchange exchange, BlobMessage message) {
+    void on(AttachmentPeer peer, BlobMessage message) {
         Fetch fetch = byId.get(message.id());
         if (fetch != null) {
             switch (message) {
-                case BlobMessage.None none -> fetch.on(exchange, none);
-                case BlobMessage.Have have -> fetch.on(exchange, have);
-                case BlobMessage.Hashes hashes -> fetch.on(exchange, hashes);
-                case BlobMessage.Data data -> fetch.on(exchange, data);
+                case BlobMessage.None none -> fetch.on(peer, none);
+                case BlobMessage.Have have -> fetch.on(peer, have);
+                case BlobMessage.Hashes hashes -> fetch.on(peer, hashes);
+                case BlobMessage.Data data -> fetch.on(peer, data);
                 default -> throw new AssertionError(message);
             }
         }
     }
 
-    // ---- what is under way
+    // ---- what is in flight
 
     boolean isFull() {
-        return ChannelThreshold.ATTACHMENT_IN_FLIGHT_REQUESTS.isReachedBy(underWay);
+        return ChannelThreshold.ATTACHMENT_IN_FLIGHT_REQUESTS.isReachedBy(inFlight);
     }
 
     void taken() {
-        underWay++;
+        inFlight++;
     }
 
     void released(int requests) {
-        underWay -= requests;
+        inFlight -= requests;
     }
 
     /** Lets the fetches ask for what they lack, in turns, until nobody can. */
@@ -202,7 +204,7 @@ final class Fetches {
 
     private void tick() {
         ticks++;
-        exchanges.forEach(Exchange::forgetOldWants);
+        peers.forEach(AttachmentPeer::expireWants);
         for (Fetch fetch : List.copyOf(byId.values())) {
             if (!endUnlessWanted(fetch)) {
                 fetch.tick();
@@ -210,14 +212,14 @@ final class Fetches {
         }
         if (ticks % TICKS_TO_ASK_AGAIN == 0) {
             for (Fetch fetch : byId.values()) {
-                exchanges.forEach(exchange -> want(exchange, fetch));
+                peers.forEach(peer -> want(peer, fetch));
             }
         }
         assign();
     }
 
     /**
-     * Of a content that only neighbours want, the hops that it is looked for on shrink with every round of asking, so that two neighbours
+     * Of a content that only remote peers want, the hops that it is looked for on shrink with every round of asking, so that two remote peers
      * that want it only for each other come to an end.
      */
     private boolean endUnlessWanted(Fetch fetch) {
@@ -225,8 +227,8 @@ final class Fetches {
             return false;
         }
         int ttl = -1;
-        for (Exchange exchange : exchanges) {
-            ttl = Math.max(ttl, exchange.wantedTtl(fetch.id) - 1);
+        for (AttachmentPeer peer : peers) {
+            ttl = Math.max(ttl, peer.wantedTtl(fetch.id) - 1);
         }
         fetch.ttl = ttl;
         if (ttl < 0) {
@@ -240,7 +242,7 @@ final class Fetches {
     void end(Fetch fetch) {
         byId.remove(fetch.id, fetch);
         fetch.end();
-        exchanges.forEach(exchange -> exchange.send(new BlobMessage.Drop(fetch.id)));
+        peers.forEach(peer -> peer.send(new BlobMessage.Drop(fetch.id)));
     }
 
     void fail(Fetch fetch, Throwable cause) {
@@ -266,8 +268,8 @@ final class Fetches {
                     return;
                 }
                 byId.remove(fetch.id, fetch);
-                exchanges.forEach(exchange -> exchange.send(new BlobMessage.Drop(fetch.id)));
-                tellNeighbours(fetch.id);
+                peers.forEach(peer -> peer.send(new BlobMessage.Drop(fetch.id)));
+                announce(fetch.id);
                 arrived(fetch.id, fetch.listeners());
             });
         });
@@ -281,7 +283,7 @@ final class Fetches {
             end(fetch);
             arrived(id, listeners);
         }
-        tellNeighbours(id);
+        announce(id);
     }
 
     private void arrived(AttachmentId id, List<FetchListener> listeners) {

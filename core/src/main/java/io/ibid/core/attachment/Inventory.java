@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.store.image.BlobTable;
@@ -55,19 +56,19 @@ final class Inventory {
     }
 
     /**
-     * Whether the neighbour may have the content. What no document here refers to, nobody gets: otherwise ids could be guessed, and what was
-     * deleted would go on spreading. Where permissions are checked, the neighbour names a document that it has the token from, which
+     * Whether the remote peer may have the content. What no document here refers to, nobody gets: otherwise ids could be guessed, and what was
+     * deleted would go on spreading. Where permissions are checked, the remote peer names a document that it has the token from, which
      * it must be allowed to read; else it is enough that some document with the token is not kept from it by its sync scope.
      */
-    boolean mayHave(Neighbour neighbour, AttachmentId id, @Nullable DocumentKey named) {
+    boolean mayHave(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
         try (Published now = published.get()) {
             if (checksPermissions.getAsBoolean()) {
                 return named != null
-                        && neighbour.isInScope(named.collection())
-                        && neighbour.mayRead(named)
+                        && link.isInScope(named.collection())
+                        && link.mayRead(named)
                         && now.refersTo(named, id);
             }
-            return now.reference(id, neighbour::isInScope) != null;
+            return now.reference(id, link::isInScope) != null;
         }
     }
 

@@ -8,18 +8,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one neighbour offers to one fetch, and what was asked of it. The window follows the neighbour's pace: about a quarter of a second of
- * chunks, so that what is under way neither runs dry nor keeps documents waiting. Loop only.
+ * What one remote peer offers to one fetch, and what was asked of it. The window follows the remote peer's pace: about a quarter of a second of
+ * chunks, so that what is in flight neither runs dry nor keeps documents waiting. Loop only.
  */
 final class Source {
     private static final int WINDOW_MIN = 2;
     private static final int WINDOW_START = 4;
     private static final long WINDOW_MS = 250;
 
-    final Exchange exchange;
+    final AttachmentPeer peer;
     /** Chunks that are here, null: all. */
     private @Nullable BitSet offered = new BitSet();
-    /** Chunks under way, and what has come of each. */
+    /** Chunks in flight, and what has come of each. */
     final Map<Integer, Pieces> asked = new TreeMap<>();
 
     int askedPage = -1;
@@ -63,8 +63,8 @@ final class Source {
         }
     }
 
-    Source(Exchange exchange, long nowMs) {
-        this.exchange = exchange;
+    Source(AttachmentPeer peer, long nowMs) {
+        this.peer = peer;
         this.busySinceMs = nowMs;
         this.paceFromMs = nowMs;
     }
@@ -94,7 +94,7 @@ final class Source {
 
     /** Whether the peer owes an answer and sends nothing. It serves requests in order, so data for another fetch is progress too. */
     boolean isStalled(long nowMs) {
-        long heardMs = Math.max(busySinceMs, exchange.lastDataMs());
+        long heardMs = Math.max(busySinceMs, peer.lastDataMs());
         return !isIdle() && ChannelThreshold.ATTACHMENT_STALL_MS.isReachedBy(nowMs - heardMs);
     }
 

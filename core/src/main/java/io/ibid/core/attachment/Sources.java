@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has room for it; only when all are
- * under way, a source that has nothing to do is asked for what a slower one owes longest. Loop only.
+ * in flight, a source that has nothing to do is asked for what a slower one owes longest. Loop only.
  */
 final class Sources {
     private final Fetches all;
     private final AttachmentId id;
-    private final SequencedMap<Exchange, Source> byExchange = new LinkedHashMap<>();
+    private final SequencedMap<AttachmentPeer, Source> byPeer = new LinkedHashMap<>();
     private final SortedSet<String> liars = new TreeSet<>();
     /** Chunks that are here. */
     private BitSet present = new BitSet();
-    /** Chunks that are here or under way. */
+    /** Chunks that are here or in flight. */
     private BitSet taken = new BitSet();
 
     Sources(Fetches all, AttachmentId id) {
@@ -35,18 +35,18 @@ final class Sources {
         taken = (BitSet) chunks.clone();
     }
 
-    boolean isLiar(Exchange exchange) {
-        return liars.contains(exchange.name());
+    boolean isLiar(AttachmentPeer peer) {
+        return liars.contains(peer.name());
     }
 
     @Nullable
-    Source of(Exchange exchange) {
-        return byExchange.get(exchange);
+    Source of(AttachmentPeer peer) {
+        return byPeer.get(peer);
     }
 
     /** @param ranges null: everything */
-    void offers(Exchange exchange, @Nullable List<BlobMessage.Range> ranges) {
-        Source source = byExchange.computeIfAbsent(exchange, any -> new Source(exchange, all.now()));
+    void offers(AttachmentPeer peer, @Nullable List<BlobMessage.Range> ranges) {
+        Source source = byPeer.computeIfAbsent(peer, any -> new Source(peer, all.now()));
         BitSet chunks = null;
         if (ranges != null) {
             chunks = new BitSet();
@@ -58,8 +58,8 @@ final class Sources {
     }
 
     /** Whether it was a source. */
-    boolean remove(Exchange exchange) {
-        Source source = byExchange.remove(exchange);
+    boolean remove(AttachmentPeer peer) {
+        Source source = byPeer.remove(peer);
         if (source != null) {
             release(source);
         }
@@ -67,9 +67,9 @@ final class Sources {
     }
 
     /** Nothing more is asked of it for this content. */
-    void liar(Exchange exchange) {
-        liars.add(exchange.name());
-        remove(exchange);
+    void liar(AttachmentPeer peer) {
+        liars.add(peer.name());
+        remove(peer);
     }
 
     /** It has nothing for the time being. */
@@ -79,7 +79,7 @@ final class Sources {
     }
 
     void restStalled() {
-        for (Source source : byExchange.values()) {
+        for (Source source : byPeer.values()) {
             if (source.isStalled(all.now())) {
                 rest(source);
             }
@@ -87,8 +87,8 @@ final class Sources {
     }
 
     void clear() {
-        byExchange.values().forEach(this::release);
-        byExchange.clear();
+        byPeer.values().forEach(this::release);
+        byPeer.clear();
     }
 
     private void release(Source source) {
@@ -109,7 +109,7 @@ final class Sources {
 
     /** Asks one source for one more thing, while it has room; whether something was asked. */
     boolean assignOne(Landing open) {
-        for (Source source : byExchange.values()) {
+        for (Source source : byPeer.values()) {
             if (source.offersAnything() && (askPage(open, source) || askChunks(open, source))) {
                 return true;
             }
@@ -126,7 +126,7 @@ final class Sources {
                 source.begins(all.now());
                 source.askedPage = page;
                 all.taken();
-                source.exchange.send(new BlobMessage.AskHashes(id, page));
+                source.peer.send(new BlobMessage.AskHashes(id, page));
                 return true;
             }
         }
@@ -134,7 +134,7 @@ final class Sources {
     }
 
     private boolean isPageAsked(int page) {
-        return byExchange.values().stream().anyMatch(source -> source.askedPage == page);
+        return byPeer.values().stream().anyMatch(source -> source.askedPage == page);
     }
 
     private boolean askChunks(Landing open, Source source) {
@@ -151,7 +151,7 @@ final class Sources {
             all.taken();
             end++;
         } while (end - first < room && !all.isFull() && isFree(open, source, end));
-        source.exchange.send(new BlobMessage.Ask(id, new BlobMessage.Range(first, end - first)));
+        source.peer.send(new BlobMessage.Ask(id, new BlobMessage.Range(first, end - first)));
         return true;
     }
 
@@ -176,7 +176,7 @@ final class Sources {
     private int stolen(Landing open, Source thief) {
         int oldest = -1;
         long askedMs = Long.MAX_VALUE;
-        for (Source source : byExchange.values()) {
+        for (Source source : byPeer.values()) {
             for (Map.Entry<Integer, Source.Pieces> asked : source.asked.entrySet()) {
                 int chunk = asked.getKey();
                 boolean isEligible = source != thief && !open.present.get(chunk) && thief.offers(chunk);

@@ -15,6 +15,7 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -87,12 +88,10 @@ public final class Database {
                 publisher::snapshotForSessions,
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS));
-        sync.add(new AttachmentChannel(attachments));
         this.presence = new Presence(config.sync().peerKey(), config.sync().isServer(), env);
-        sync.add(new PresenceChannel(presence));
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
-        sync.add(new RemoteQueryChannel(remoteQueries));
+        List.of(attachments, presence, remoteQueries).forEach(sync::add);
         this.settings = new ActiveSettings(parameters, sync, presence, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();

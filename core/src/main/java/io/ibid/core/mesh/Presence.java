@@ -1,5 +1,8 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
@@ -11,6 +14,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.threshold.ChannelThreshold;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells the mesh about this peer, and this peer about the mesh. When a link comes up, both ends say what they know and give each other
- * what is missing; from then on each passes on what is new, to everybody but the one it has it from. What happens within a tenth of a second
- * is told together, and a peer speaks of itself at most once a second. Each signs what it says, so that nobody speaks for another.
+ * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends peer the records that the
+ * other lacks. From then on each relays new records to all remote peers but the one that sent them. Changes within a tenth of a second are
+ * batched, and a peer announces its own record at most once a second. Each peer signs its record, so that no peer can speak for another.
  *
- * <p>A peer that was never {@link #introduce introduced} passes on what it hears and says nothing of itself: others do not see through it.
- * Servers take no part, since not everybody on a server is of one mesh: devices see each other over links among themselves alone.
+ * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it. Servers accept
+ * no part, because the devices of one server need not form one mesh: devices see each other only over links among themselves.
  *
- * <p>Loop only, but for {@link #graph}.
+ * <p>Loop only, except for {@link #graph}.
  */
-public final class Presence {
+public final class Presence implements SideChannel {
     private static final Logger log = Logs.of(Presence.class);
 
     private final PeerKey own;
@@ -38,21 +42,21 @@ public final class Presence {
     private final Offload offload;
     private final Signatures signatures;
     private final Roster roster;
-    private final Examination examination;
-    private final List<Exchange> exchanges = new ArrayList<>();
-    /** Whose records are to be passed on, with the exchange that they came from; null: to be told to everybody. */
-    private final SortedMap<PeerKey, @Nullable Exchange> news = new TreeMap<>();
+    private final SignatureVerifier verifier;
+    private final List<PresencePeer> peers = new ArrayList<>();
+    /** The owners of the records to relay, each with the remote peer that sent the record and is skipped; null skips none. */
+    private final SortedMap<PeerKey, @Nullable PresencePeer> news = new TreeMap<>();
 
     private volatile PresenceGraph graph = new PresenceGraph(false, List.of(), List.of());
     private Runnable listener = () -> {};
     private @Nullable PeerDescription description;
-    private @Nullable SignedRecord told;
+    private @Nullable SignedRecord announced;
     private boolean isMultihop = true;
     private long epoch;
-    private long toldAtMs;
-    private boolean isTellingPlanned;
-    private boolean isNewsPlanned;
-    private boolean isForgettingPlanned;
+    private long announcedAtMs;
+    private boolean isAnnouncementScheduled;
+    private boolean isRelayScheduled;
+    private boolean isExpiryScheduled;
 
     public Presence(PeerKey own, boolean isServer, Env env) {
         this.own = own;
@@ -62,12 +66,12 @@ public final class Presence {
         this.offload = whileOpen(env.offload());
         this.signatures = env.signatures();
         this.roster = new Roster(own);
-        this.examination = new Examination(signatures, offload, this::take, this::look);
+        this.verifier = new SignatureVerifier(signatures, offload, this::accept, this::updateGraph);
         this.epoch = clock.wallMs();
-        this.toldAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
+        this.announcedAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
     }
 
-    /** Any thread. What the mesh looked like after the last change. */
+    /** Any thread. The graph after the last change. */
     public PresenceGraph graph() {
         return graph;
     }
@@ -77,65 +81,73 @@ public final class Presence {
         return own;
     }
 
-    /** What others are told about this peer; null as long as it was not introduced. */
+    /** What this peer announces about itself; null until it is introduced. */
     public @Nullable PeerDescription description() {
         return description;
     }
 
-    /** Calls back when the graph or the description may be another one. */
+    /** Calls back when the graph or the description may have changed. */
     public void whenChanged(Runnable listener) {
         this.listener = listener;
     }
 
-    /** From now on others are told this about this peer. */
+    /** Announces this description from now on. */
     public void introduce(PeerDescription self) {
         description = self;
         changed();
     }
 
-    /** Without multihop, this peer relays no records of other peers, and its graph shows only its direct neighbours. */
+    /** Without multihop, this peer relays no records of other peers, and its graph shows only its direct connections. */
     public void setMultihop(boolean multihop) {
         if (multihop != isMultihop) {
             isMultihop = multihop;
             roster.forEach(signed -> news.put(signed.record().owner(), null));
-            planNews();
-            look();
+            scheduleRelay();
+            updateGraph();
         }
     }
 
-    /** What this peer's application tells others; empty when it tells nothing. */
-    public String metadata() {
+    @Override
+    public ChannelId id() {
+        return ChannelId.PRESENCE;
+    }
+
+    /** The application's peer metadata; empty when it has set none. */
+    @Override
+    public byte[] introduction() {
         PeerDescription self = description;
-        return self == null || self.metadata().equals(PeerDescription.NO_METADATA) ? "" : self.metadata();
+        return self == null || self.metadata().equals(PeerDescription.NO_METADATA)
+                ? new byte[0]
+                : self.metadata().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A partner is there. */
-    public Exchange connected(Neighbour neighbour) {
-        Exchange exchange = new Exchange(this, neighbour);
-        exchanges.add(exchange);
+    @Override
+    public Handler open(ChannelLink link) {
+        PresencePeer peer = new PresencePeer(this, link);
+        peers.add(peer);
         changed();
-        if (knowsAnybody() && isTalkedAboutWith(neighbour)) {
-            planNews();
+        if (knowsAnybody() && isSharedWith(link)) {
+            scheduleRelay();
         }
-        return exchange;
+        return peer;
     }
 
-    void left(Exchange exchange) {
-        exchanges.remove(exchange);
-        news.replaceAll((owner, from) -> from == exchange ? null : from);
+    void disconnected(PresencePeer peer) {
+        peers.remove(peer);
+        news.replaceAll((owner, from) -> from == peer ? null : from);
         changed();
     }
 
-    /** Whether presence is talked about with this partner at all. */
-    boolean isTalkedAboutWith(Neighbour neighbour) {
-        return !isServer && !neighbour.isServer();
+    /** Whether the presence protocol runs on this link. */
+    boolean isSharedWith(ChannelLink link) {
+        return !isServer && !link.isServer();
     }
 
     boolean knowsAnybody() {
         return description != null || !roster.isEmpty();
     }
 
-    /** While the database closes there is nobody left to tell, and what is refused then has not failed. */
+    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is disconnected to inform. */
     private static Offload whileOpen(Offload offload) {
         return (work, done) -> offload.run(work, failure -> {
             if (!(failure instanceof IbidException refused && refused.code() == ErrorCode.STORE_CLOSED)) {
@@ -147,42 +159,42 @@ public final class Presence {
     // ---- this peer
 
     private void changed() {
-        look();
-        planTelling();
+        updateGraph();
+        scheduleAnnouncement();
     }
 
-    private void planTelling() {
-        if (description != null && !isTellingPlanned && !isServer) {
-            isTellingPlanned = true;
+    private void scheduleAnnouncement() {
+        if (description != null && !isAnnouncementScheduled && !isServer) {
+            isAnnouncementScheduled = true;
             long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
-                    - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - toldAtMs);
-            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::tell);
+                    - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - announcedAtMs);
+            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::announce);
         }
     }
 
-    /** Nothing else is planned while this is under way, so that records are signed in the order of their versions. */
-    private void tell() {
-        PeerRecord before = told == null ? null : told.record();
+    /** No other announcement is scheduled while this one is in flight, so that records are signed in the order of their versions. */
+    private void announce() {
+        PeerRecord before = announced == null ? null : announced.record();
         PeerRecord now = ownRecord(before);
         if (now == null || (before != null && now.saysSame(before))) {
-            isTellingPlanned = false;
+            isAnnouncementScheduled = false;
             return;
         }
         SignedRecord[] signed = new SignedRecord[1];
         // The first signature of a process takes long.
         offload.run(() -> signed[0] = SignedRecord.of(now, signatures), failure -> {
-            isTellingPlanned = false;
-            toldAtMs = clock.monotonicMs();
+            isAnnouncementScheduled = false;
+            announcedAtMs = clock.monotonicMs();
             if (failure != null) {
-                log.error("Others are not told about this peer: its record cannot be signed", failure);
+                log.error("Cannot announce this peer to the mesh: signing its presence record failed", failure);
                 return;
             }
             if (now.version().epoch() == epoch) {
-                told = signed[0];
+                announced = signed[0];
                 news.put(own, null);
-                passOn();
+                relay();
             }
-            planTelling(); // of what has changed meanwhile
+            scheduleAnnouncement(); // for changes made meanwhile
         });
     }
 
@@ -196,114 +208,114 @@ public final class Presence {
         return new PeerRecord(own, version, self, graph.hasServer(), graph.connections());
     }
 
-    /** Somebody has heard more of this peer than it has said: it was here before, by a clock that went ahead. */
-    private void outdo(Version heard) {
+    /** Supersedes a record of this peer that is newer than its current one: an earlier run wrote it with a clock that was ahead. */
+    private void supersede(Version heard) {
         if (isLaterThanOurs(heard) && heard.epoch() < Long.MAX_VALUE) {
             epoch = heard.epoch() + 1;
-            told = null;
+            announced = null;
             changed();
         }
     }
 
     private boolean isLaterThanOurs(Version heard) {
         return heard.isAfter(
-                told == null ? new Version(epoch, -1) : told.record().version());
+                announced == null ? new Version(epoch, -1) : announced.record().version());
     }
 
-    // ---- the others
+    // ---- remote peers
 
-    void received(Exchange from, List<SignedRecord> records) {
+    void received(PresencePeer from, List<SignedRecord> records) {
         for (SignedRecord signed : records) {
             PeerRecord record = signed.record();
             if (record.owner().equals(own) ? isLaterThanOurs(record.version()) : roster.isNews(record)) {
-                examination.add(from, signed);
+                verifier.add(from, signed);
             }
         }
-        examination.begin();
+        verifier.start();
     }
 
-    /** Takes what its owner has signed. */
-    private void take(Exchange from, SignedRecord signed) {
+    /** Accepts a record whose signature is verified. */
+    private void accept(PresencePeer from, SignedRecord signed) {
         PeerRecord record = signed.record();
         if (record.owner().equals(own)) {
-            outdo(record.version());
+            supersede(record.version());
         } else if (roster.add(signed, clock.monotonicMs())) {
             news.put(record.owner(), from);
-            planNews();
+            scheduleRelay();
         }
     }
 
-    private void look() {
+    private void updateGraph() {
         SortedMap<PeerKey, String> links = new TreeMap<>();
         boolean hasServer = false;
-        for (Exchange exchange : exchanges) {
-            Neighbour neighbour = exchange.neighbour();
-            hasServer |= neighbour.isServer();
-            if (isTalkedAboutWith(neighbour)) {
-                links.put(neighbour.key(), neighbour.transport());
+        for (PresencePeer peer : peers) {
+            ChannelLink link = peer.link();
+            hasServer |= link.isServer();
+            if (isSharedWith(link)) {
+                links.put(link.peerKey(), link.transport());
             }
         }
         List<Connection> connections = new ArrayList<>(links.size());
-        links.forEach((peer, transport) -> connections.add(new Connection(peer, transport)));
+        links.forEach((key, transport) -> connections.add(new Connection(key, transport)));
         PresenceGraph whole = roster.look(hasServer, connections, clock.monotonicMs(), back -> {
             news.putIfAbsent(back, null);
-            planNews();
+            scheduleRelay();
         });
         graph = isMultihop ? whole : whole.neighboursOf(own);
-        planForgetting();
+        scheduleExpiry();
         listener.run();
     }
 
-    private void planForgetting() {
-        if (!isForgettingPlanned && roster.hasGone()) {
-            isForgettingPlanned = true;
+    private void scheduleExpiry() {
+        if (!isExpiryScheduled && roster.hasGone()) {
+            isExpiryScheduled = true;
             timers.after(ChannelThreshold.PRESENCE_EXPIRY_MS.value(), () -> {
-                isForgettingPlanned = false;
+                isExpiryScheduled = false;
                 roster.forget(clock.monotonicMs());
-                planForgetting();
+                scheduleExpiry();
             });
         }
     }
 
-    // ---- telling
+    // ---- relaying
 
-    private void planNews() {
-        if (!isNewsPlanned) {
-            isNewsPlanned = true;
+    private void scheduleRelay() {
+        if (!isRelayScheduled) {
+            isRelayScheduled = true;
             timers.after(ChannelThreshold.PRESENCE_BATCH_MS.startTimer(), () -> {
                 ChannelThreshold.PRESENCE_BATCH_MS.expired();
-                isNewsPlanned = false;
-                passOn();
+                isRelayScheduled = false;
+                relay();
             });
         }
     }
 
-    private void passOn() {
-        for (Exchange exchange : List.copyOf(exchanges)) {
+    private void relay() {
+        for (PresencePeer peer : List.copyOf(peers)) {
             List<SignedRecord> records = new ArrayList<>();
             news.forEach((owner, from) -> {
                 SignedRecord record = record(owner);
-                if (record != null && from != exchange) {
+                if (record != null && from != peer) {
                     records.add(record);
                 }
             });
-            exchange.tell(records);
+            peer.push(records);
         }
         news.clear();
     }
 
     private @Nullable SignedRecord record(PeerKey owner) {
         if (owner.equals(own)) {
-            return told;
+            return announced;
         }
         return isMultihop ? roster.signed(owner) : null;
     }
 
-    /** The records that neighbours may have from this peer, its own among them. */
+    /** The records that remote peers may have from this peer, its own among them. */
     List<SignedRecord> records() {
         List<SignedRecord> records = new ArrayList<>();
-        if (told != null) {
-            records.add(told);
+        if (announced != null) {
+            records.add(announced);
         }
         if (isMultihop) {
             roster.forEach(records::add);

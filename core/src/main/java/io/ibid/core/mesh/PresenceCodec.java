@@ -1,5 +1,6 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.channel.ChannelId;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -18,11 +19,6 @@ import java.util.TreeMap;
  * more memory than the frame has bytes. Stateless.
  */
 final class PresenceCodec {
-    /** The channel's number. */
-    static final int CHANNEL = 1;
-
-    private static final int VERSION = 0x10;
-    private static final int HEADER_BYTES = 2;
     private static final int SKIPPABLE_FROM = 128;
 
     private static final int KNOWN = 1;
@@ -34,11 +30,11 @@ final class PresenceCodec {
 
     /** An empty frame. */
     static ByteWriter frame() {
-        return new ByteWriter(256).u8(CHANNEL).u8(VERSION);
+        return ChannelId.PRESENCE.newFrame(256);
     }
 
     static boolean isEmpty(ByteWriter frame) {
-        return frame.size() == HEADER_BYTES;
+        return frame.size() == ChannelId.HEADER_BYTES;
     }
 
     static void append(ByteWriter frame, PresenceMessage message) {
@@ -74,11 +70,8 @@ final class PresenceCodec {
 
     /** The messages of a frame. */
     static List<PresenceMessage> messages(byte[] frame) {
-        if (frame.length < HEADER_BYTES || frame[0] != CHANNEL || frame[1] != VERSION) {
-            throw new MalformedException("a frame that is not of version 1 of the channel of presence");
-        }
         List<PresenceMessage> messages = new ArrayList<>();
-        ByteReader in = new ByteReader(frame, HEADER_BYTES, frame.length);
+        ByteReader in = ChannelId.PRESENCE.body(frame);
         while (in.remaining() > 0) {
             int type = in.u8();
             switch (type) {

@@ -1,7 +1,6 @@
 /**
- * Who is there, and who is connected with whom. Every peer tells its neighbours about itself and its links; they pass it on, so that each
- * peer sees the whole mesh that it can reach. Knows nothing of documents, and nothing of sockets: what is said travels on the links of
- * sessions.
+ * Presence: which peers exist, and how they are connected. Every peer announces itself and its links to its remote peers, which relay the
+ * announcement, so that each peer sees the whole mesh that it can reach. A side channel; it knows nothing of documents or sockets.
  */
 @NullMarked
 package io.ibid.core.mesh;

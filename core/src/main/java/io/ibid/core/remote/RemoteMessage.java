@@ -1,16 +1,16 @@
 package io.ibid.core.remote;
 
-/** What is said on the channel. Questions have numbers that their asker gives them, each once on a link. */
+/** The messages of the channel. The requester numbers its requests, and uses each number once per link. */
 sealed interface RemoteMessage {
     long number();
 
-    record Ask(long number, Question question) implements RemoteMessage {}
+    record Ask(long number, RemoteRequest request) implements RemoteMessage {}
 
-    /** Nobody waits for the answer any more. */
+    /** Nobody waits for the response any more. */
     record Cancel(long number) implements RemoteMessage {}
 
-    /** A piece of an answer's body, in order. */
+    /** A piece of a response's body, in order. */
     record Part(long number, boolean isLast, byte[] bytes) implements RemoteMessage {}
 
-    record Refuse(long number, Reply.Refused reply) implements RemoteMessage {}
+    record Refuse(long number, RemoteResponse.Failed response) implements RemoteMessage {}
 }

@@ -1,5 +1,8 @@
 package io.ibid.core.remote;
 
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -10,88 +13,93 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Asks the partners of this peer, and answers them. Who answers whom: a device its server, and only one that it has dialled itself, since
- * anybody who dials can say to be a server. Loop only, but for {@link #partners}.
+ * Sends requests to remote peers and receives theirs. A device accepts requests only from a server that it has dialled itself, because any
+ * peer that dials in can claim to be a server. Loop only, except for {@link #connectedPeers}.
  */
-public final class RemoteQueries {
+public final class RemoteQueries implements SideChannel {
+
+    public record ConnectedPeer(PeerKey key, boolean isServer) {}
+
+    /**
+     * The limits of one response.
+     *
+     * @param reserveBytes called with the size of each part that arrives; returns false when there is no memory for it
+     */
+    public record Limits(long timeoutMs, LongPredicate reserveBytes) {}
+
     private final Timers timers;
-    private final LongSupplier waitingMax;
-    private final List<Exchange> exchanges = new ArrayList<>();
-    private Respondent respondent = Respondent.NOBODY;
-    private volatile List<Asked> partners = List.of();
+    private final LongSupplier queuedRequestsMax;
+    private final List<RemoteQueryPeer> peers = new ArrayList<>();
+    private RequestHandler handler = RequestHandler.REJECT_ALL;
+    private volatile List<ConnectedPeer> connectedPeers = List.of();
 
-    /** Somebody who can be asked, or who is a server. */
-    public record Asked(PeerKey key, boolean isServer) {}
-
-    /** @param waitingMax how many questions of one server may wait here */
-    public RemoteQueries(Timers timers, LongSupplier waitingMax) {
+    /** @param queuedRequestsMax how many requests of one server may wait here */
+    public RemoteQueries(Timers timers, LongSupplier queuedRequestsMax) {
         this.timers = timers;
-        this.waitingMax = waitingMax;
+        this.queuedRequestsMax = queuedRequestsMax;
     }
 
-    /** From now on this one answers for this device. */
-    public void answerWith(Respondent one) {
-        respondent = one;
+    /** Sets what runs the requests that this device receives. */
+    public void setHandler(RequestHandler handler) {
+        this.handler = handler;
     }
 
-    /** Any thread. The partners that are connected, in the order in which they came. */
-    public List<Asked> partners() {
-        return partners;
+    /** Any thread. The remote peers, in the order in which they connected. */
+    public List<ConnectedPeer> connectedPeers() {
+        return connectedPeers;
     }
 
-    /** A partner is there. */
-    public Exchange connected(Neighbour neighbour) {
-        Exchange exchange = new Exchange(this, neighbour);
-        exchanges.add(exchange);
-        partnersChanged();
-        return exchange;
+    /**
+     * Sends a request to one remote peer.
+     *
+     * @param done called once, unless the request is cancelled; possibly within this call
+     * @return cancels the request; no effect once it is done
+     */
+    public Runnable send(PeerKey to, RemoteRequest request, Limits limits, Consumer<RemoteResponse> done) {
+        for (RemoteQueryPeer peer : peers.reversed()) { // of several links to one peer, the newest is the live one
+            if (peer.link().peerKey().equals(to)) {
+                return peer.send(request, limits, done);
+            }
+        }
+        done.accept(
+                new RemoteResponse.Failed(ErrorCode.QUERY_EXECUTION.text(), "the device is not connected any more"));
+        return () -> {};
     }
 
-    void left(Exchange exchange) {
-        exchanges.remove(exchange);
-        partnersChanged();
+    @Override
+    public ChannelId id() {
+        return ChannelId.REMOTE_QUERIES;
     }
 
-    private void partnersChanged() {
-        partners = exchanges.stream()
-                .map(Exchange::neighbour)
-                .map(neighbour -> new Asked(neighbour.key(), neighbour.isServer()))
+    @Override
+    public Handler open(ChannelLink link) {
+        RemoteQueryPeer peer = new RemoteQueryPeer(this, link);
+        peers.add(peer);
+        publishPeers();
+        return peer;
+    }
+
+    void disconnected(RemoteQueryPeer peer) {
+        peers.remove(peer);
+        publishPeers();
+    }
+
+    private void publishPeers() {
+        connectedPeers = peers.stream()
+                .map(RemoteQueryPeer::link)
+                .map(link -> new ConnectedPeer(link.peerKey(), link.isServer()))
                 .toList();
     }
 
-    Respondent respondent() {
-        return respondent;
+    RequestHandler handler() {
+        return handler;
     }
 
-    long waitingMax() {
-        return waitingMax.getAsLong();
+    long queuedRequestsMax() {
+        return queuedRequestsMax.getAsLong();
     }
 
     Timers timers() {
         return timers;
     }
-
-    /**
-     * Asks one partner.
-     *
-     * @param terms what its answer may take
-     * @param done called once, unless it is cancelled; perhaps within this call
-     * @return cancels it; without effect when it is done
-     */
-    public Runnable ask(PeerKey partner, Question question, Terms terms, Consumer<Reply> done) {
-        for (Exchange exchange : exchanges.reversed()) { // the latest link is the one that lives
-            if (exchange.neighbour().key().equals(partner)) {
-                return exchange.ask(question, terms, done);
-            }
-        }
-        done.accept(new Reply.Refused(ErrorCode.QUERY_EXECUTION.text(), "the device is not connected any more"));
-        return () -> {};
-    }
-
-    /**
-     * What one answer may take.
-     *
-     * @param room told of each number of bytes that arrives; false when there is no room for them
-     */
-    public record Terms(long timeoutMs, LongPredicate room) {}
 }

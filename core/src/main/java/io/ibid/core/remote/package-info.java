@@ -1,6 +1,6 @@
 /**
- * Questions of a server to the devices that are connected to it: a statement goes one way, its rows come back. They travel on the links of
- * sessions, on a channel of their own, and give way to documents. Format: docs/wire.md, "Remote queries".
+ * Remote queries: a server sends a statement to the devices that are connected to it, and each responds with its rows. A side channel, on
+ * which responses yield to documents.
  */
 @NullMarked
 package io.ibid.core.remote;

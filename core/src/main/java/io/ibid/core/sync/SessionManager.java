@@ -1,5 +1,6 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -12,7 +13,6 @@ import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
-import io.ibid.core.sync.session.SideChannel;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;

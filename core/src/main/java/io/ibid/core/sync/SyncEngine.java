@@ -1,5 +1,6 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.PeerKey;
@@ -23,7 +24,6 @@ import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
-import io.ibid.core.sync.session.SideChannel;
 import io.ibid.core.sync.shared.BackfillRegistry;
 import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.shared.InitialSync;

@@ -2,8 +2,11 @@ package io.ibid.core.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
@@ -19,15 +22,15 @@ import org.junit.jupiter.api.Test;
 class RemoteQueriesTest {
     private static final PeerKey SERVER = key(1);
     private static final PeerKey DEVICE = key(2);
-    private static final Question QUESTION = new Question("SELECT 1", false, Value.Struct.EMPTY);
-    private static final RemoteQueries.Terms TERMS = new RemoteQueries.Terms(90_000, bytes -> true);
+    private static final RemoteRequest REQUEST = new RemoteRequest("SELECT 1", false, Value.Struct.EMPTY);
+    private static final RemoteQueries.Limits LIMITS = new RemoteQueries.Limits(90_000, bytes -> true);
 
     private final List<Runnable> timers = new ArrayList<>();
     private final RemoteQueries server = new RemoteQueries(this::after, () -> 5);
     private final RemoteQueries device = new RemoteQueries(this::after, () -> 5);
     private final Deque<byte[]> toDevice = new ArrayDeque<>();
     private final Deque<byte[]> toServer = new ArrayDeque<>();
-    private final List<Reply> replies = new ArrayList<>();
+    private final List<RemoteResponse> responses = new ArrayList<>();
     private boolean isServer = true;
     private boolean isDialled = true;
 
@@ -42,7 +45,7 @@ class RemoteQueriesTest {
         return () -> timers.remove(task);
     }
 
-    private record End(PeerKey key, boolean isServer, boolean isDialled, Deque<byte[]> out) implements Neighbour {
+    private record End(PeerKey peerKey, boolean isServer, boolean isDialler, Deque<byte[]> out) implements ChannelLink {
         @Override
         public void send(byte[] frame) {
             out.add(frame);
@@ -52,11 +55,31 @@ class RemoteQueriesTest {
         public long queuedBytes() {
             return out.stream().mapToLong(frame -> frame.length).sum();
         }
+
+        @Override
+        public String transport() {
+            return "test";
+        }
+
+        @Override
+        public boolean isInScope(String collection) {
+            throw new AssertionError("remote queries do not depend on sync scopes");
+        }
+
+        @Override
+        public boolean mayRead(DocumentKey key) {
+            throw new AssertionError("remote queries do not depend on the permissions of sync");
+        }
+
+        @Override
+        public void reportFault(String description) {
+            throw new AssertionError(description);
+        }
     }
 
     private final class Pair {
-        private final Exchange atServer = server.connected(new End(DEVICE, false, false, toDevice));
-        private final Exchange atDevice = device.connected(new End(SERVER, isServer, isDialled, toServer));
+        private final SideChannel.Handler atServer = server.open(new End(DEVICE, false, false, toDevice));
+        private final SideChannel.Handler atDevice = device.open(new End(SERVER, isServer, isDialled, toServer));
 
         /** Gives half of them each, as a link would, until nothing is left. */
         void deliver() {
@@ -72,112 +95,116 @@ class RemoteQueriesTest {
         }
     }
 
-    private Runnable ask(RemoteQueries.Terms terms) {
-        return server.ask(DEVICE, QUESTION, terms, replies::add);
+    private Runnable send(RemoteQueries.Limits limits) {
+        return server.send(DEVICE, REQUEST, limits, responses::add);
     }
 
     @Test
-    void an_answer_of_many_frames_arrives_as_it_was_and_never_fills_the_link() {
+    void a_response_of_many_frames_arrives_as_it_was_and_never_fills_the_link() {
         byte[] body = new byte[1_000_000];
         new Random(5).nextBytes(body);
-        device.answerWith((question, done) -> {
-            assertThat(question).isEqualTo(QUESTION);
-            done.accept(new Reply.Answered(body));
+        device.setHandler((request, done) -> {
+            assertThat(request).isEqualTo(REQUEST);
+            done.accept(new RemoteResponse.Rows(body));
             assertThat(toServer.stream().mapToInt(frame -> frame.length).sum()).isLessThan(200_000);
             return () -> {};
         });
         Pair pair = new Pair();
-        ask(TERMS);
+        send(LIMITS);
         pair.deliver();
-        assertThat(replies).hasSize(1);
-        assertThat(((Reply.Answered) replies.getFirst()).body()).isEqualTo(body);
+        assertThat(responses).hasSize(1);
+        assertThat(((RemoteResponse.Rows) responses.getFirst()).body()).isEqualTo(body);
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void only_a_server_that_the_device_has_dialled_is_answered() {
-        device.answerWith((question, done) -> {
+    void only_a_server_that_the_device_has_dialled_gets_a_response() {
+        device.setHandler((request, done) -> {
             throw new AssertionError("nobody may ask");
         });
         isDialled = false;
         Pair pair = new Pair();
-        ask(TERMS);
+        send(LIMITS);
         pair.deliver();
-        assertThat(replies)
-                .containsExactly(new Reply.Refused(
-                        "query/unsupported", "this device accepts remote queries only from servers that it has dialled"));
+        assertThat(responses)
+                .containsExactly(new RemoteResponse.Failed(
+                        "query/unsupported",
+                        "this device accepts remote queries only from servers that it has dialled"));
         pair.atServer.closed();
         isDialled = true;
         isServer = false;
         pair = new Pair();
-        ask(TERMS);
+        send(LIMITS);
         pair.deliver();
-        assertThat(replies).hasSize(2).last().isEqualTo(replies.getFirst());
+        assertThat(responses).hasSize(2).last().isEqualTo(responses.getFirst());
     }
 
     @Test
-    void two_questions_are_worked_on_at_once_five_wait_and_more_are_refused() {
-        List<Consumer<Reply>> open = new ArrayList<>();
-        device.answerWith((question, done) -> {
+    void two_requests_run_at_once_five_wait_and_more_are_refused() {
+        List<Consumer<RemoteResponse>> open = new ArrayList<>();
+        device.setHandler((request, done) -> {
             open.add(done);
             return () -> {};
         });
         Pair pair = new Pair();
         for (int i = 0; i < 8; i++) {
-            ask(TERMS);
+            send(LIMITS);
         }
         pair.deliver();
         assertThat(open).hasSize(2);
-        assertThat(replies)
-                .containsExactly(new Reply.Refused("query/unsupported", "too many remote queries are queued on this device (max_open_remote_query_requests); retry later"));
+        assertThat(responses)
+                .containsExactly(
+                        new RemoteResponse.Failed(
+                                "query/unsupported",
+                                "too many remote queries are queued on this device (max_open_remote_query_requests); retry later"));
         while (!open.isEmpty()) {
-            open.removeFirst().accept(new Reply.Answered(new byte[3]));
+            open.removeFirst().accept(new RemoteResponse.Rows(new byte[3]));
             pair.deliver();
         }
-        assertThat(replies).hasSize(8);
+        assertThat(responses).hasSize(8);
     }
 
     @Test
-    void a_question_that_nobody_waits_for_is_cancelled_at_the_device() {
+    void a_request_that_nobody_waits_for_is_cancelled_at_the_device() {
         boolean[] cancelled = new boolean[1];
-        List<Consumer<Reply>> open = new ArrayList<>();
-        device.answerWith((question, done) -> {
+        List<Consumer<RemoteResponse>> open = new ArrayList<>();
+        device.setHandler((request, done) -> {
             open.add(done);
             return () -> cancelled[0] = true;
         });
         Pair pair = new Pair();
-        Runnable cancel = ask(TERMS);
+        Runnable cancel = send(LIMITS);
         pair.deliver();
         cancel.run();
         pair.deliver();
         assertThat(cancelled[0]).isTrue();
-        open.getFirst().accept(new Reply.Answered(new byte[3]));
+        open.getFirst().accept(new RemoteResponse.Rows(new byte[3]));
         pair.deliver();
-        assertThat(replies).isEmpty();
+        assertThat(responses).isEmpty();
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void who_does_not_answer_in_time_says_too_much_or_goes_away_has_failed() {
-        device.answerWith((question, done) -> () -> {});
+    void a_request_fails_on_a_timeout_a_response_too_large_or_a_disconnect() {
+        device.setHandler((request, done) -> () -> {});
         Pair pair = new Pair();
-        ask(TERMS);
+        send(LIMITS);
         pair.deliver();
         List.copyOf(timers).forEach(Runnable::run);
-        device.answerWith((question, done) -> {
-            done.accept(new Reply.Answered(new byte[100_000]));
+        device.setHandler((request, done) -> {
+            done.accept(new RemoteResponse.Rows(new byte[100_000]));
             return () -> {};
         });
         pair.deliver();
-        ask(new RemoteQueries.Terms(90_000, bytes -> false));
+        send(new RemoteQueries.Limits(90_000, bytes -> false));
         pair.deliver();
-        device.answerWith((question, done) -> () -> {});
-        ask(TERMS);
+        device.setHandler((request, done) -> () -> {});
+        send(LIMITS);
         pair.deliver();
         pair.atServer.closed();
-        ask(TERMS);
-        assertThat(replies)
-                .extracting(reply -> ((Reply.Refused) reply).description())
+        send(LIMITS);
+        assertThat(responses)
+                .extracting(response -> ((RemoteResponse.Failed) response).description())
                 .containsExactly(
                         "the device did not respond within 90 s",
                         "the responses to this remote query take too much memory; LIMIT their rows",
@@ -186,11 +213,12 @@ class RemoteQueriesTest {
     }
 
     @Test
-    void a_question_that_fits_into_no_frame_is_refused_here() {
+    void a_request_that_fits_into_no_frame_is_refused_here() {
         new Pair();
-        server.ask(DEVICE, new Question("x".repeat(1_100_000), false, Value.Struct.EMPTY), TERMS, replies::add);
-        assertThat(replies)
-                .containsExactly(new Reply.Refused(
+        server.send(
+                DEVICE, new RemoteRequest("x".repeat(1_100_000), false, Value.Struct.EMPTY), LIMITS, responses::add);
+        assertThat(responses)
+                .containsExactly(new RemoteResponse.Failed(
                         "validation/invalid", "the statement and its arguments take more than 1000000 bytes"));
         assertThat(toDevice).isEmpty();
     }
@@ -199,10 +227,10 @@ class RemoteQueriesTest {
     void any_bytes_are_a_message_or_malformed() {
         Random random = new Random(11);
         byte[][] whole = {
-            RemoteCodec.frame(new RemoteMessage.Ask(300, QUESTION)),
+            RemoteCodec.frame(new RemoteMessage.Ask(300, REQUEST)),
             RemoteCodec.frame(new RemoteMessage.Cancel(7)),
             RemoteCodec.frame(new RemoteMessage.Part(1, true, new byte[20])),
-            RemoteCodec.frame(new RemoteMessage.Refuse(1, new Reply.Refused("a/b", "c")))
+            RemoteCodec.frame(new RemoteMessage.Refuse(1, new RemoteResponse.Failed("a/b", "c")))
         };
         int malformed = 0;
         for (int i = 0; i < 20_000; i++) {
@@ -221,8 +249,8 @@ class RemoteQueriesTest {
     }
 
     @Test
-    void any_bytes_are_the_rows_of_an_answer_or_malformed() {
-        AnswerRows.Writer writer = new AnswerRows.Writer();
+    void any_bytes_are_the_rows_of_a_response_or_malformed() {
+        ResponseRows.Writer writer = new ResponseRows.Writer();
         for (int i = 0; i < 5; i++) {
             writer.add(Value.Struct.builder().put("n", Value.of(i)).build());
         }
@@ -233,7 +261,7 @@ class RemoteQueriesTest {
             byte[] body = whole.clone();
             body[random.nextInt(body.length)] = (byte) random.nextInt();
             try {
-                AnswerRows rows = new AnswerRows(body);
+                ResponseRows rows = new ResponseRows(body);
                 int count = 0;
                 while (rows.next() != null) {
                     count++;

@@ -17,8 +17,8 @@ import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.LoginFile;
-import io.ibid.peer.runtime.remote.Inquiries;
-import io.ibid.peer.runtime.remote.RemoteAnswers;
+import io.ibid.peer.runtime.remote.RemoteQueryClient;
+import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
 import io.ibid.peer.runtime.statement.Administration;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.Committed;
@@ -55,7 +55,7 @@ import org.slf4j.Logger;
 /**
  * One open database of this process, as the SDK, the HTTP server and the commands see it. This class opens and closes the parts in the right
  * order and routes calls to them: {@link Statements}, {@link Observers}, {@link SyncControl}, {@link Mesh}, {@link AttachmentStore} and {@link
- * Inquiries}.
+ * RemoteQueryClient}.
  *
  * <p>Calls block the calling thread and may come from any thread but the loop's. A pool thread runs the calls of virtual threads, because
  * native calls would pin their carrier.
@@ -75,8 +75,8 @@ public final class OpenDatabase implements AutoCloseable {
     private final Mesh mesh;
     private final AttachmentStore attachments;
     private final SupportBundles supportBundles;
-    private final Inquiries inquiries;
-    private final RemoteAnswers remoteAnswers;
+    private final RemoteQueryClient remoteQueries;
+    private final RemoteQueryExecutor remoteQueryExecutor;
     private final InFlight calls = new InFlight();
     private final CommitWatch commits = new CommitWatch(this::publishedCommit);
 
@@ -135,9 +135,9 @@ public final class OpenDatabase implements AutoCloseable {
                 statements,
                 attachments,
                 directory.deviceKey().peerKey());
-        this.inquiries = new Inquiries(database, loop, statements, options.server());
-        this.remoteAnswers = RemoteAnswers.begin(database, loop, statements);
-        database.store().register(inquiries);
+        this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
+        this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
+        database.store().register(remoteQueries);
         database.store().register(supportBundles);
         new ProcessInfo(database, this::syncs, statements::memoryBytes, sync::listening).register();
         database.store().register(new SystemInfo(database, directory.path(), sync::listening));
@@ -258,8 +258,8 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     /** Remote queries to the devices that are connected to this server. */
-    public Inquiries inquiries() {
-        return inquiries;
+    public RemoteQueryClient remoteQueries() {
+        return remoteQueries;
     }
 
     /** The contents of attachments. */
@@ -325,7 +325,7 @@ public final class OpenDatabase implements AutoCloseable {
         if (calls.close(waitMs)) {
             IndexStatements.stop(database, loop);
             sync.close();
-            remoteAnswers.close();
+            remoteQueryExecutor.close();
             database.liveQueries().stop();
             attachments.close();
             stopThreads();

@@ -14,7 +14,7 @@ import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.remote.Inquiry;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import java.io.ByteArrayInputStream;
@@ -180,8 +180,8 @@ class LogRequestTest {
                     .getItems()
                     .isEmpty());
             String request = "SYNC CONTEXT (PEERS WHERE true) EXECUTE FUNCTION system_request_support_bundle()";
-            try (Inquiry inquiry = server.inquiries().ask(request, Value.Struct.EMPTY, false, 1 << 20)) {
-                assertThat(inquiry.await(60_000)).isTrue();
+            try (RemoteQueryCall call = server.remoteQueries().send(request, Value.Struct.EMPTY, false, 1 << 20)) {
+                assertThat(call.await(60_000)).isTrue();
             }
             String id = ditto.store
                     .execute("SELECT file FROM system:support_bundles")

@@ -1,108 +1,122 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.env.Channel;
-import io.ibid.core.env.Link;
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MalformedException;
 import java.util.List;
 
-/** The conversations of one session on other channels than its own. They come last: documents first. Loop only. */
+/** Connects one session to the side channels, and routes each of their frames by its first byte. Loop only. */
 final class ChannelMultiplexer {
     private final SyncHost host;
     private final List<SideChannel> channels;
-    /** One for each of {@link SessionHost#sideChannels}, once both sides have said HELLO. */
-    private List<Channel> sides = List.of();
+    /** One for each channel, in the same order. Empty before the handshake and after the session has ended. */
+    private List<SideChannel.Handler> handlers = List.of();
 
     ChannelMultiplexer(SyncHost host, List<SideChannel> channels) {
         this.host = host;
         this.channels = channels;
     }
 
-    /** Both sides have said HELLO. */
-    void begin(Session session, RemotePeer partner) {
-        SideChannel.Line line = line(host, session, partner);
-        sides = channels.stream().map(channel -> channel.begin(line)).toList();
-    }
-
-    private static SideChannel.Line line(SyncHost host, Session session, RemotePeer partner) {
-        Link link = session.link();
-        return new SideChannel.Line() {
-            @Override
-            public RemotePeer partner() {
-                return partner;
-            }
-
-            @Override
-            public String transport() {
-                return link.transport();
-            }
-
-            @Override
-            public boolean isDialled() {
-                return link.isDialler();
-            }
-
-            @Override
-            public void send(byte[] frame) {
-                if (!session.isEnded()) {
-                    link.send(frame, false);
-                }
-            }
-
-            @Override
-            public long queuedBytes() {
-                return link.queuedBytes();
-            }
-
-            @Override
-            public boolean isInScope(String collection) {
-                return host.access().isInScope(partner, collection);
-            }
-
-            @Override
-            public boolean mayRead(DocumentKey key) {
-                return host.access().mayRead(partner, key);
-            }
-
-            @Override
-            public void blame(String what) {
-                host.blamed(partner, what);
-            }
-        };
-    }
-
-    /** Whether the frame is of another channel than the session's. */
-    static boolean isAside(byte[] frame) {
+    /** Whether a frame belongs to a side channel. The session's own channel is 0. */
+    static boolean isSideChannel(byte[] frame) {
         return frame.length > 0 && frame[0] != 0;
     }
 
+    /** Opens all side channels once the handshake is complete. */
+    void open(Session session, RemotePeer peer) {
+        ChannelLink link = new SessionLink(host, session, peer);
+        handlers = channels.stream().map(channel -> channel.open(link)).toList();
+    }
+
+    /** @throws ProtocolException when the frame is too large, belongs to no open channel, or violates its channel's protocol */
     void received(byte[] frame) {
         if (SyncThreshold.FRAME_BYTES.isExceededBy(frame.length)) {
             throw new ProtocolException(
                     FaultCode.LIMIT,
                     "a frame of " + frame.length + " bytes; " + SyncThreshold.FRAME_BYTES.value() + " are allowed");
         }
-        for (int i = 0; i < sides.size(); i++) {
-            if (channels.get(i).number() == (frame[0] & 0xff)) {
-                sides.get(i).received(frame);
+        int number = frame[0] & 0xff;
+        if (handlers.isEmpty()) {
+            throw new ProtocolException("a frame on the channel " + number + " before HELLO");
+        }
+        for (int i = 0; i < handlers.size(); i++) {
+            ChannelId id = channels.get(i).id();
+            if (id.number() == number) {
+                try {
+                    handlers.get(i).received(frame);
+                } catch (MalformedException e) {
+                    throw new ProtocolException("on " + id.label() + ": " + e.getMessage());
+                }
                 return;
             }
         }
-        throw new ProtocolException("a frame on the " + (sides.isEmpty() ? "" : "unknown ") + "channel "
-                + (frame[0] & 0xff) + (sides.isEmpty() ? " before HELLO" : ""));
+        throw new ProtocolException("a frame on the unknown channel " + number);
     }
 
     void drained() {
-        sides.forEach(Channel::drained);
+        handlers.forEach(SideChannel.Handler::drained);
     }
 
     void close() {
-        List<Channel> open = sides;
-        sides = List.of();
-        open.forEach(Channel::closed);
+        List<SideChannel.Handler> open = handlers;
+        handlers = List.of();
+        open.forEach(SideChannel.Handler::closed);
+    }
+
+    private record SessionLink(SyncHost host, Session session, RemotePeer peer) implements ChannelLink {
+        @Override
+        public PeerKey peerKey() {
+            return peer.peerKey();
+        }
+
+        @Override
+        public boolean isServer() {
+            return peer.isServer();
+        }
+
+        @Override
+        public boolean isDialler() {
+            return session.link().isDialler();
+        }
+
+        @Override
+        public String transport() {
+            return session.link().transport();
+        }
+
+        @Override
+        public void send(byte[] frame) {
+            if (!session.isEnded()) {
+                session.link().send(frame, false);
+            }
+        }
+
+        @Override
+        public long queuedBytes() {
+            return session.link().queuedBytes();
+        }
+
+        @Override
+        public boolean isInScope(String collection) {
+            return host.access().isInScope(peer, collection);
+        }
+
+        @Override
+        public boolean mayRead(DocumentKey key) {
+            return host.access().mayRead(peer, key);
+        }
+
+        @Override
+        public void reportFault(String description) {
+            host.blamed(peer, description);
+        }
     }
 }

@@ -121,7 +121,7 @@ public final class Session implements Link.Handler, SessionContext {
     public void received(byte[] frame) {
         event(() -> {
             keepalive.onFrameReceived(nowMs());
-            if (ChannelMultiplexer.isAside(frame)) {
+            if (ChannelMultiplexer.isSideChannel(frame)) {
                 sideChannels.received(frame);
                 return;
             }
@@ -241,7 +241,7 @@ public final class Session implements Link.Handler, SessionContext {
                 new Sender(host, this, peer, key, out), new Receiver(host, this, peer, key), host.progress(peer));
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();
-        sideChannels.begin(this, peer);
+        sideChannels.open(this, peer);
         host.changed();
     }
 

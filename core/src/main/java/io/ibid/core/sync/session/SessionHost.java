@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;

@@ -1,4 +1,4 @@
-/** Remote queries: a server asks the devices that are connected to it, and a device answers. */
+/** Remote queries: {@code RemoteQueryClient} sends them from a server, and {@code RemoteQueryExecutor} runs them on a device. */
 @NullMarked
 package io.ibid.peer.runtime.remote;
 

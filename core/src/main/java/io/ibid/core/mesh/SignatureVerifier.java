@@ -14,36 +14,37 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Looks at the signatures of records that have come, off the loop and one lot after the other. Of each owner the latest record waits, and no
- * more of them all than a partner may fill the memory with. Loop only.
+ * Verifies the signatures of received records off the loop, one batch at a time. Only the latest record of each owner waits, and their total
+ * size is bounded, so that a remote peer cannot fill the memory. Loop only.
  */
-final class Examination {
-    private static final Logger log = Logs.of(Examination.class);
+final class SignatureVerifier {
+    private static final Logger log = Logs.of(SignatureVerifier.class);
 
     private final Signatures signatures;
     private final Offload offload;
-    private final BiConsumer<Exchange, SignedRecord> genuine;
+    private final BiConsumer<PresencePeer, SignedRecord> genuine;
     private final Runnable done;
     private SortedMap<PeerKey, Received> waiting = new TreeMap<>();
     private long bytes;
     private boolean isBusy;
-    /** Who forges one record may forge thousands; the log says it once. */
-    private boolean hasTold;
+    /** A peer that forges one record may forge thousands, so only the first is logged as a warning. */
+    private boolean hasWarned;
 
-    private record Received(Exchange from, SignedRecord record) {}
+    private record Received(PresencePeer from, SignedRecord record) {}
 
     /**
-     * @param genuine told of each record that its owner has signed, and from whom it came
-     * @param done told when a lot of them was
+     * @param genuine called with each record that its owner has signed, and the remote peer that sent it
+     * @param done called after each batch
      */
-    Examination(Signatures signatures, Offload offload, BiConsumer<Exchange, SignedRecord> genuine, Runnable done) {
+    SignatureVerifier(
+            Signatures signatures, Offload offload, BiConsumer<PresencePeer, SignedRecord> genuine, Runnable done) {
         this.signatures = signatures;
         this.offload = offload;
         this.genuine = genuine;
         this.done = done;
     }
 
-    void add(Exchange from, SignedRecord record) {
+    void add(PresencePeer from, SignedRecord record) {
         PeerKey owner = record.record().owner();
         Received before = waiting.get(owner);
         boolean isLatest = before == null
@@ -54,35 +55,38 @@ final class Examination {
         }
     }
 
-    void begin() {
+    void start() {
         if (isBusy || waiting.isEmpty()) {
             return;
         }
         isBusy = true;
-        List<Received> lot = List.copyOf(waiting.values());
+        List<Received> batch = List.copyOf(waiting.values());
         waiting = new TreeMap<>();
         bytes = 0;
         List<Received> signed = new ArrayList<>();
         offload.run(
-                () -> lot.stream()
+                () -> batch.stream()
                         .filter(received -> received.record().isGenuine(signatures))
                         .forEach(signed::add),
                 failure -> {
                     isBusy = false;
                     if (failure != null) {
-                        log.warn("{} records of presence could not be checked, and are left out", lot.size(), failure);
+                        log.warn(
+                                "Ignoring {} presence records: their signatures could not be verified",
+                                batch.size(),
+                                failure);
                         signed.clear();
-                    } else if (signed.size() < lot.size()) {
-                        log.atLevel(hasTold ? Level.DEBUG : Level.WARN)
+                    } else if (signed.size() < batch.size()) {
+                        log.atLevel(hasWarned ? Level.DEBUG : Level.WARN)
                                 .log(
-                                        "{} of {} records of presence are not signed by the peer that they are about, and left out",
-                                        lot.size() - signed.size(),
-                                        lot.size());
-                        hasTold = true;
+                                        "Ignoring {} of {} presence records: they are not signed by the peer that they describe",
+                                        batch.size() - signed.size(),
+                                        batch.size());
+                        hasWarned = true;
                     }
                     signed.forEach(received -> genuine.accept(received.from(), received.record()));
                     done.run();
-                    begin();
+                    start();
                 });
     }
 }

@@ -3,8 +3,8 @@ package io.ibid.core.remote;
 import io.ibid.core.value.Value;
 
 /**
- * A statement for another device.
+ * A statement that a server sends to a device.
  *
  * @param strict whether fields without a declared type are registers
  */
-public record Question(String statement, boolean strict, Value.Struct arguments) {}
+public record RemoteRequest(String statement, boolean strict, Value.Struct arguments) {}

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -19,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Serves one neighbour with what it asks for, behind everything else: a piece is queued only while little waits to be sent. How little
- * follows the link, which shall need some ten milliseconds for it, so that a document never waits longer behind attachments. Loop only.
+ * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only while the link's queue is short.
+ * The limit follows the link's speed and is about ten milliseconds of data, so that no document waits longer behind attachments. Loop only.
  */
-final class Serving {
-    private static final Logger LOG = Logs.of(Serving.class);
+final class AttachmentSender {
+    private static final Logger LOG = Logs.of(AttachmentSender.class);
 
     private static final int QUEUED_BYTES_MIN = 16 << 10;
 
     private static final long QUICK_MS = 5;
     private static final long SLOW_MS = 40;
 
-    private final Neighbour neighbour;
+    private final ChannelLink link;
     private final Fetches fetches;
     private final Inventory inventory;
     private final SequencedMap<AttachmentId, Want> wants = new LinkedHashMap<>();
@@ -79,24 +80,24 @@ final class Serving {
         }
     }
 
-    Serving(Neighbour neighbour, Fetches fetches, Inventory inventory) {
-        this.neighbour = neighbour;
+    AttachmentSender(ChannelLink link, Fetches fetches, Inventory inventory) {
+        this.link = link;
         this.fetches = fetches;
         this.inventory = inventory;
     }
 
-    // ---- wishes
+    // ---- requests
 
     void on(BlobMessage.Want message) {
         AttachmentId id = message.id();
         boolean isHere = inventory.content(id) != null;
-        if (!inventory.mayHave(neighbour, id, message.reference()) || !makeRoomFor(id, isHere)) {
+        if (!inventory.mayHave(link, id, message.reference()) || !makeRoomFor(id, isHere)) {
             wants.remove(id);
             send(new BlobMessage.None(id));
             return;
         }
         wants.put(id, new Want(message.ttl(), message.reference(), isHere, now()));
-        tell(id);
+        announce(id);
         if (message.ttl() > 0 && !isHere) {
             fetches.relay(id, message.ttl() - 1);
         }
@@ -128,14 +129,14 @@ final class Serving {
         return want == null ? -1 : want.ttl();
     }
 
-    void forgetOldWants() {
+    void expireWants() {
         wants.values()
                 .removeIf(
                         want -> ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.isExceededBy(now() - want.renewedAtMs()));
     }
 
-    /** Says what is here of a content, if the neighbour wants it. */
-    void tell(AttachmentId id) {
+    /** Says what is here of a content, if the remote peer wants it. */
+    void announce(AttachmentId id) {
         if (wants.containsKey(id)) {
             Content content = inventory.content(id);
             BlobMessage.Have part = content == null ? fetches.have(id) : null;
@@ -160,7 +161,7 @@ final class Serving {
         enqueue(ask.id(), false, ask.chunks());
     }
 
-    /** A full queue is no fault of the neighbour, which may have given up on earlier requests. It asks again after the next HAVE. */
+    /** A full queue is no fault of the remote peer, which may have given up on earlier requests. It asks again after the next HAVE. */
     private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers) {
         if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(jobs.size() + numbers.count())) {
             refuse(id);
@@ -172,7 +173,7 @@ final class Serving {
         pump();
     }
 
-    // ---- gifts
+    // ---- responses
 
     void drained() {
         if (piece != null) {
@@ -191,13 +192,13 @@ final class Serving {
         if (closed) {
             return;
         }
-        if (neighbour.queuedBytes() == 0) {
+        if (link.queuedBytes() == 0) {
             filledAtMs = now();
         }
-        while (neighbour.queuedBytes() < queuedBytesMax && advance()) {
+        while (link.queuedBytes() < queuedBytesMax && advance()) {
             Piece now = piece;
             if (now != null) {
-                neighbour.send(now.next(
+                link.send(now.next(
                         ChannelThreshold.ATTACHMENT_FAST_LINK_BYTES.isReachedBy(queuedBytesMax)
                                 ? Shape.CHUNK_BYTES
                                 : BlobCodec.PIECE_BYTES));
@@ -236,7 +237,7 @@ final class Serving {
                 || !known.id().equals(id)
                 || ChannelThreshold.ATTACHMENT_ACCESS_CACHE_MS.isExceededBy(now() - known.atMs())) {
             Want want = wants.get(id);
-            boolean isServed = want != null && inventory.mayHave(neighbour, id, want.reference());
+            boolean isServed = want != null && inventory.mayHave(link, id, want.reference());
             known = new Served(
                     id, now(), isServed ? inventory.content(id) : null, isServed ? fetches.landing(id) : null);
             served = known;
@@ -333,7 +334,7 @@ final class Serving {
             if (failure == null) {
                 then.run();
             } else {
-                LOG.error("The attachment {} cannot be read for {}: {}", id, neighbour.name(), failure.getMessage());
+                LOG.error("The attachment {} cannot be read for {}: {}", id, link.peerKey(), failure.getMessage());
                 refuse(id);
             }
             pump();
@@ -341,7 +342,7 @@ final class Serving {
     }
 
     private void send(BlobMessage message) {
-        neighbour.send(BlobCodec.frame(message));
+        link.send(BlobCodec.frame(message));
     }
 
     private long now() {

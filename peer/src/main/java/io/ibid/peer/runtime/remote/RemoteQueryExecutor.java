@@ -6,10 +6,10 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
-import io.ibid.core.remote.AnswerRows;
-import io.ibid.core.remote.Question;
-import io.ibid.core.remote.Reply;
-import io.ibid.core.remote.Respondent;
+import io.ibid.core.remote.RemoteRequest;
+import io.ibid.core.remote.RemoteResponse;
+import io.ibid.core.remote.RequestHandler;
+import io.ibid.core.remote.ResponseRows;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.value.Value;
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Answers what its server asks this device, on threads of its own: a long answer holds up neither sync nor the application. How many
- * questions come at once is bounded by who asks, see {@link io.ibid.core.remote.Exchange}.
+ * Runs the remote queries that this device receives, on threads of its own, so that a slow query delays neither sync nor the application. The
+ * queue needs no bound here, because {@link io.ibid.core.remote.RemoteQueries} limits the running requests of each server.
  */
-public final class RemoteAnswers implements Respondent, AutoCloseable {
-    private static final Logger LOG = Logs.of(RemoteAnswers.class);
+public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable {
+    private static final Logger LOG = Logs.of(RemoteQueryExecutor.class);
     private static final int THREADS = 2;
 
     private final Database database;
@@ -43,14 +43,14 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
     private final Statements statements;
     private final ThreadPoolExecutor threads;
 
-    /** Answers from now on. */
-    public static RemoteAnswers begin(Database database, Loop loop, Statements statements) {
-        RemoteAnswers answers = new RemoteAnswers(database, loop, statements);
-        loop.runSoon(() -> database.remoteQueries().answerWith(answers));
-        return answers;
+    /** Handles requests from now on. */
+    public static RemoteQueryExecutor register(Database database, Loop loop, Statements statements) {
+        RemoteQueryExecutor executor = new RemoteQueryExecutor(database, loop, statements);
+        loop.runSoon(() -> database.remoteQueries().setHandler(executor));
+        return executor;
     }
 
-    private RemoteAnswers(Database database, Loop loop, Statements statements) {
+    private RemoteQueryExecutor(Database database, Loop loop, Statements statements) {
         this.database = database;
         this.loop = loop;
         this.statements = statements;
@@ -65,31 +65,31 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
     }
 
     @Override
-    public Runnable begin(Question question, Consumer<Reply> done) {
+    public Runnable start(RemoteRequest request, Consumer<RemoteResponse> done) {
         ParameterValues values = database.parameters().current();
         if (!values.get(Catalogue.ENABLE_REMOTE_QUERY)) {
-            done.accept(new Reply.Refused(
+            done.accept(new RemoteResponse.Failed(
                     ErrorCode.QUERY_UNSUPPORTED.text(),
                     "this device does not run remote queries: enable_remote_query is false there"));
             return () -> {};
         }
         AtomicBoolean cancelled = new AtomicBoolean();
         threads.execute(() -> {
-            Reply reply = answer(question, values, cancelled::get);
-            loop.runSoonWhileOpen(() -> done.accept(reply));
+            RemoteResponse response = run(request, values, cancelled::get);
+            loop.runSoonWhileOpen(() -> done.accept(response));
         });
         return () -> cancelled.set(true);
     }
 
-    private Reply answer(Question question, ParameterValues values, BooleanSupplier cancelled) {
+    private RemoteResponse run(RemoteRequest request, ParameterValues values, BooleanSupplier cancelled) {
         long bytesMax = values.get(Catalogue.REMOTE_QUERY_RESPONSE_SIZE_LIMIT_BYTES);
         ExecuteOptions how = new ExecuteOptions(
-                question.strict(),
+                request.strict(),
                 TimeUnit.SECONDS.toMillis(values.get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS)),
                 cancelled,
                 Caller.SERVER);
-        try (Execution execution = statements.execute(question.statement(), question.arguments(), how)) {
-            AnswerRows.Writer rows = new AnswerRows.Writer();
+        try (Execution execution = statements.execute(request.statement(), request.arguments(), how)) {
+            ResponseRows.Writer rows = new ResponseRows.Writer();
             for (ResultRow row = execution.next(); row != null; row = execution.next()) {
                 rows.add(row.value());
                 if (rows.size() > bytesMax) {
@@ -99,26 +99,27 @@ public final class RemoteAnswers implements Respondent, AutoCloseable {
                                     + " bytes (remote_query_response_size_limit_bytes); LIMIT its rows");
                 }
             }
-            return new Reply.Answered(rows.finish(summary(execution.warnings(), execution.warningsTotal())));
+            return new RemoteResponse.Rows(rows.finish(summary(execution.warnings(), execution.warningsTotal())));
         } catch (IbidException e) {
-            return new Reply.Refused(e.code().text(), String.valueOf(e.getMessage()));
-        } catch (Throwable e) { // the server hears that it failed, and the thread lives on
+            return new RemoteResponse.Failed(e.code().text(), String.valueOf(e.getMessage()));
+        } catch (Throwable e) { // the server gets an error response, and the thread survives
             LOG.error("A remote query from the server failed", e);
-            return new Reply.Refused(ErrorCode.QUERY_EXECUTION.text(), "the remote query failed on the device; see the device's log");
+            return new RemoteResponse.Failed(
+                    ErrorCode.QUERY_EXECUTION.text(), "the remote query failed on the device; see the device's log");
         }
     }
 
     private static Value.Struct summary(List<Warning> warnings, long total) {
-        List<Value> told = new ArrayList<>();
+        List<Value> rows = new ArrayList<>();
         for (Warning warning : warnings) {
             @Nullable Value id = warning.id();
-            told.add(Value.Struct.builder()
+            rows.add(Value.Struct.builder()
                     .put("_id", id == null ? Value.MISSING : id)
                     .put("description", Value.of(warning.description()))
                     .build());
         }
         return Value.Struct.builder()
-                .put("warnings", new Value.Array(told))
+                .put("warnings", new Value.Array(rows))
                 .put("totalWarningsCount", Value.of(total))
                 .build();
     }

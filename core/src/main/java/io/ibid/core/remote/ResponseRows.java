@@ -7,17 +7,17 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** The body of an answer: its rows, one after the other, and what there is to say about them. Confined to one caller. */
-public final class AnswerRows {
+/** Reads the body of a response: its rows and their summary. Not thread-safe. */
+public final class ResponseRows {
     private final ByteReader rows;
     private final Value.Struct summary;
 
-    /** @throws MalformedException when the bytes are no body; its rows are looked at as they are read */
-    public AnswerRows(byte[] body) {
+    /** @throws MalformedException when the bytes are not a body; each row is checked when it is read */
+    public ResponseRows(byte[] body) {
         ByteReader in = new ByteReader(body);
         this.rows = new ByteReader(in.blob());
         if (!(Cbor.read(in) instanceof Value.Struct about)) {
-            throw new MalformedException("an answer without its summary");
+            throw new MalformedException("a response without its summary");
         }
         in.expectEnd();
         this.summary = about;

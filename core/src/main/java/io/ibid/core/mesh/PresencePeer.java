@@ -1,6 +1,7 @@
 package io.ibid.core.mesh;
 
-import io.ibid.core.env.Channel;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
@@ -9,59 +10,59 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What is said with one neighbour about who is there. Loop only. */
-public final class Exchange implements Channel {
-
+/**
+ * The presence protocol with one remote peer. Each side first sends the versions of the records that it has (KNOWN), and responds to the other's
+ * KNOWN with the records that the other lacks. From then on it pushes new records. Loop only.
+ */
+final class PresencePeer implements SideChannel.Handler {
     private final Presence presence;
-    private final Neighbour neighbour;
-    private boolean hasBegun;
+    private final ChannelLink link;
+    private boolean hasSentKnown;
 
-    Exchange(Presence presence, Neighbour neighbour) {
+    PresencePeer(Presence presence, ChannelLink link) {
         this.presence = presence;
-        this.neighbour = neighbour;
+        this.link = link;
     }
 
-    Neighbour neighbour() {
-        return neighbour;
+    ChannelLink link() {
+        return link;
     }
 
-    /** A frame has come. Throws {@link io.ibid.core.value.MalformedException} when it is none. */
     @Override
     public void received(byte[] frame) {
         List<PresenceMessage> messages = PresenceCodec.messages(frame);
-        if (!presence.isTalkedAboutWith(neighbour)) {
+        if (!presence.isSharedWith(link)) {
             return;
         }
         List<SignedRecord> records = new ArrayList<>();
         for (PresenceMessage message : messages) {
             switch (message) {
-                case PresenceMessage.Known known -> answer(known.versions());
+                case PresenceMessage.Known known -> sendMissing(known.versions());
                 case PresenceMessage.News news -> records.add(news.record());
             }
         }
         presence.received(this, records);
     }
 
-    /** The link is gone; last call. */
     @Override
     public void closed() {
-        presence.left(this);
+        presence.disconnected(this);
     }
 
-    /** Something is new. At first the neighbour is told what is known here at all, and asks for it by telling the same. */
-    void tell(List<SignedRecord> news) {
-        if (!presence.isTalkedAboutWith(neighbour)) {
+    /** Pushes new records. The first call sends KNOWN instead, and the remote peer requests the records with its own KNOWN. */
+    void push(List<SignedRecord> news) {
+        if (!presence.isSharedWith(link)) {
             return;
         }
-        if (hasBegun) {
+        if (hasSentKnown) {
             send(news);
         } else if (presence.knowsAnybody()) {
-            begin();
+            sendKnown();
         }
     }
 
-    private void begin() {
-        hasBegun = true;
+    private void sendKnown() {
+        hasSentKnown = true;
         SortedMap<Long, Version> versions = new TreeMap<>();
         for (SignedRecord signed : presence.records()) {
             PeerRecord record = signed.record();
@@ -69,12 +70,12 @@ public final class Exchange implements Channel {
         }
         ByteWriter frame = PresenceCodec.frame();
         PresenceCodec.append(frame, new PresenceMessage.Known(versions));
-        neighbour.send(frame.toByteArray());
+        link.send(frame.toByteArray());
     }
 
-    private void answer(SortedMap<Long, Version> known) {
-        if (!hasBegun) {
-            begin();
+    private void sendMissing(SortedMap<Long, Version> known) {
+        if (!hasSentKnown) {
+            sendKnown();
         }
         List<SignedRecord> missing = new ArrayList<>();
         for (SignedRecord signed : presence.records()) {
@@ -92,12 +93,12 @@ public final class Exchange implements Channel {
         for (SignedRecord record : records) {
             PresenceCodec.append(frame, new PresenceMessage.News(record));
             if (ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(frame.size())) {
-                neighbour.send(frame.toByteArray());
+                link.send(frame.toByteArray());
                 frame = PresenceCodec.frame();
             }
         }
         if (!PresenceCodec.isEmpty(frame)) {
-            neighbour.send(frame.toByteArray());
+            link.send(frame.toByteArray());
         }
     }
 }

@@ -9,8 +9,8 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.remote.Question;
 import io.ibid.core.remote.RemoteQueries;
+import io.ibid.core.remote.RemoteRequest;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
@@ -27,12 +27,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the devices that are connected to this server. Who they are stands in {@code system:peers}, with what they have told of themselves.
- * Any thread but the loop's.
+ * Sends remote queries to the devices that are connected to this server. It also is the collection {@code system:peers}, which lists those
+ * devices with what they have reported about themselves. Any thread but the loop's.
  */
-public final class Inquiries implements SystemCollection {
-    /** Names there, and in the documents that devices write about themselves. */
-    private static final String[][] TOLD = {
+public final class RemoteQueryClient implements SystemCollection {
+    /** Pairs of field names: in {@code system:peers}, and in the document that a device writes about itself. */
+    private static final String[][] REPORTED_FIELDS = {
         {"deviceName", "device_name"},
         {"os", "os"},
         {"dittoSdkVersion", "ditto_sdk_version"},
@@ -45,7 +45,7 @@ public final class Inquiries implements SystemCollection {
     private final Statements statements;
     private final boolean isServer;
 
-    public Inquiries(Database database, Loop loop, Statements statements, boolean isServer) {
+    public RemoteQueryClient(Database database, Loop loop, Statements statements, boolean isServer) {
         this.database = database;
         this.loop = loop;
         this.statements = statements;
@@ -62,52 +62,53 @@ public final class Inquiries implements SystemCollection {
         List<Value.Struct> rows = new ArrayList<>();
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
-            for (RemoteQueries.Asked peer : database.remoteQueries().partners()) {
+            for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
                 rows.add(row(source, peer));
             }
         }
         return rows;
     }
 
-    private static Value.Struct row(Source source, RemoteQueries.Asked peer) {
+    private static Value.Struct row(Source source, RemoteQueries.ConnectedPeer peer) {
         Value key = Value.of(peer.key().toString());
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("_id", key)
                 .put(RemoteQuery.PEER_KEY, key)
                 .put("isDittoServer", Value.of(peer.isServer()));
-        Row told = source.find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(key), Typing.FLEXIBLE);
-        if (told != null) {
-            for (String[] names : TOLD) {
-                row.put(names[0], told.document().get(names[1]));
+        Row reported = source.find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(key), Typing.FLEXIBLE);
+        if (reported != null) {
+            for (String[] names : REPORTED_FIELDS) {
+                row.put(names[0], reported.document().get(names[1]));
             }
         }
         return row.build();
     }
 
     /**
-     * Asks with a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
+     * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param bytesMax of all answers together
+     * @param bytesMax the limit for all responses together
      * @throws IbidException for everything that is wrong with the statement, and {@code query/unsupported} on a device
      */
-    public Inquiry ask(String text, Value.Struct arguments, boolean strict, long bytesMax) {
+    public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, long bytesMax) {
         if (!isServer) {
-            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "only a server can send remote queries; this peer is a device");
+            throw new IbidException(
+                    ErrorCode.QUERY_UNSUPPORTED, "only a server can send remote queries; this peer is a device");
         }
         RemoteQuery query = StatementThread.prepare(
                 text, () -> RemoteQuery.prepare(text, database.settings().options(strict)));
-        List<PeerKey> asked = new ArrayList<>();
+        List<PeerKey> devices = new ArrayList<>();
         try (Execution peers = statements.read(query.peers(), arguments, ExecuteOptions.FLEXIBLE)) {
             for (ResultRow row = peers.next(); row != null; row = peers.next()) {
                 if (row.value().get("isDittoServer").equals(Value.FALSE)
                         && row.value().get(RemoteQuery.PEER_KEY) instanceof Value.Text(String key)) {
-                    asked.add(PeerKey.parse(key));
+                    devices.add(PeerKey.parse(key));
                 }
             }
         }
         long timeoutMs = TimeUnit.SECONDS.toMillis(
                 database.parameters().current().get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS));
-        Question question = new Question(query.question().text(), strict, arguments);
-        return new Inquiry(loop, database.remoteQueries(), asked, question, timeoutMs, bytesMax);
+        RemoteRequest request = new RemoteRequest(query.question().text(), strict, arguments);
+        return new RemoteQueryCall(loop, database.remoteQueries(), devices, request, timeoutMs, bytesMax);
     }
 }

@@ -1,0 +1,105 @@
+package io.ibid.core.attachment;
+
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.store.record.AttachmentId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, and its responses to {@link Fetches}. Loop only. */
+final class AttachmentPeer implements SideChannel.Handler {
+    private final ChannelLink link;
+    private final Fetches fetches;
+    private final Inventory inventory;
+    /** Created at the first request, because most remote peers never send one. */
+    private @Nullable AttachmentSender sender;
+
+    private long lastDataMs = Long.MIN_VALUE;
+
+    AttachmentPeer(ChannelLink link, Fetches fetches, Inventory inventory) {
+        this.link = link;
+        this.fetches = fetches;
+        this.inventory = inventory;
+    }
+
+    private AttachmentSender sender() {
+        AttachmentSender now = sender;
+        if (now == null) {
+            now = new AttachmentSender(link, fetches, inventory);
+            sender = now;
+        }
+        return now;
+    }
+
+    String name() {
+        return link.peerKey().toString();
+    }
+
+    void send(BlobMessage message) {
+        link.send(BlobCodec.frame(message));
+    }
+
+    void reportFault(String what) {
+        link.reportFault(what);
+    }
+
+    @Override
+    public void received(byte[] frame) {
+        List<BlobMessage> messages = BlobCodec.messages(frame);
+        for (BlobMessage message : messages) {
+            switch (message) {
+                case BlobMessage.Want want -> sender().on(want);
+                case BlobMessage.Drop drop -> sender().on(drop);
+                case BlobMessage.AskHashes ask -> sender().on(ask);
+                case BlobMessage.Ask ask -> sender().on(ask);
+                case BlobMessage.None none -> fetches.on(this, none);
+                case BlobMessage.Have have -> fetches.on(this, have);
+                case BlobMessage.Hashes hashes -> receiveData(hashes);
+                case BlobMessage.Data data -> receiveData(data);
+            }
+        }
+    }
+
+    private void receiveData(BlobMessage message) {
+        lastDataMs = fetches.now();
+        fetches.on(this, message);
+    }
+
+    /** When the remote peer last sent hashes or a piece of any attachment. */
+    long lastDataMs() {
+        return lastDataMs;
+    }
+
+    @Override
+    public void drained() {
+        if (sender != null) {
+            sender.drained();
+        }
+    }
+
+    @Override
+    public void closed() {
+        if (sender != null) {
+            sender.close();
+        }
+        fetches.disconnected(this);
+    }
+
+    /** Announces which chunks of the content are here now, if the remote peer wants the content. */
+    void announce(AttachmentId id) {
+        if (sender != null) {
+            sender.announce(id);
+        }
+    }
+
+    /** How many hops further the remote peer wants the content to be looked for; negative when it does not want it. */
+    int wantedTtl(AttachmentId id) {
+        return sender == null ? -1 : sender.wantedTtl(id);
+    }
+
+    void expireWants() {
+        if (sender != null) {
+            sender.expireWants();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.ibid.core.channel;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.record.DocumentKey;
+
+/** The link to one remote peer, as the side channels see it. Loop only. */
+public interface ChannelLink {
+
+    /** The key of the remote peer. */
+    PeerKey peerKey();
+
+    /** Whether the remote peer claims to be a server. */
+    boolean isServer();
+
+    /** Whether this side dialled, and so chose the remote peer. */
+    boolean isDialler();
+
+    /** See {@link io.ibid.core.env.Link#transport}. */
+    String transport();
+
+    /** Queues one frame; no effect after the session has ended. */
+    void send(byte[] frame);
+
+    /** The bytes queued on the link, on all channels. Bulk data is sent only while this is low, so that documents do not wait behind it. */
+    long queuedBytes();
+
+    /** Whether the sync scope of the collection includes the remote peer. */
+    boolean isInScope(String collection);
+
+    /** Whether the remote peer may read the document. */
+    boolean mayRead(DocumentKey key);
+
+    /** Records a fault of the remote peer that does not end the session. The peer's status shows it as the last error. */
+    void reportFault(String description);
+}

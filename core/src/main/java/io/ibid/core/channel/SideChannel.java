@@ -1,0 +1,34 @@
+package io.ibid.core.channel;
+
+import io.ibid.core.value.MalformedException;
+
+/** A protocol that runs beside sync on the link of every session. Loop only. */
+public interface SideChannel {
+
+    ChannelId id();
+
+    /** Bytes to send with our HELLO, for an application at the other end that approves connections; empty for none. */
+    default byte[] introduction() {
+        return new byte[0];
+    }
+
+    /** Starts the protocol with a remote peer whose handshake is complete. */
+    Handler open(ChannelLink link);
+
+    /** The protocol's state for one remote peer, for as long as the session lasts. */
+    interface Handler {
+
+        /**
+         * Handles one whole frame of the channel.
+         *
+         * @throws MalformedException when the frame violates the protocol; the session then ends
+         */
+        void received(byte[] frame);
+
+        /** The link has sent everything that was queued on it, on any channel. */
+        default void drained() {}
+
+        /** The session has ended. No call follows. */
+        void closed();
+    }
+}

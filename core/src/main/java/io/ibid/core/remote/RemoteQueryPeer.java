@@ -1,0 +1,135 @@
+package io.ibid.core.remote;
+
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.value.ByteWriter;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The remote queries on one link: tracks our pending requests, and passes those of the remote peer to {@link IncomingRequests}. Loop only. */
+final class RemoteQueryPeer implements SideChannel.Handler {
+
+    private final RemoteQueries queries;
+    private final ChannelLink link;
+    private Map<Long, Pending> pending = Collections.emptyMap();
+    /** Created at the first request, because most remote peers never send one. */
+    private @Nullable IncomingRequests incoming;
+
+    private long lastNumber;
+
+    /** A request of ours whose response is not complete yet. */
+    private record Pending(
+            RemoteQueries.Limits limits, ByteWriter body, Timers.Timer timer, Consumer<RemoteResponse> done) {}
+
+    RemoteQueryPeer(RemoteQueries queries, ChannelLink link) {
+        this.queries = queries;
+        this.link = link;
+    }
+
+    ChannelLink link() {
+        return link;
+    }
+
+    @Override
+    public void received(byte[] frame) {
+        switch (RemoteCodec.message(frame)) {
+            case RemoteMessage.Ask request -> incoming().admit(request);
+            case RemoteMessage.Cancel(long number) -> incoming().cancel(number);
+            case RemoteMessage.Part part -> receivePart(part);
+            case RemoteMessage.Refuse(long number, RemoteResponse.Failed response) -> complete(number, response);
+        }
+    }
+
+    private IncomingRequests incoming() {
+        IncomingRequests now = incoming;
+        if (now == null) {
+            now = new IncomingRequests(queries, link);
+            incoming = now;
+        }
+        return now;
+    }
+
+    @Override
+    public void drained() {
+        if (incoming != null) {
+            incoming.pump();
+        }
+    }
+
+    @Override
+    public void closed() {
+        queries.disconnected(this);
+        if (incoming != null) {
+            incoming.close();
+        }
+        RemoteResponse gone = failure("the connection to the device was lost before it responded");
+        List.copyOf(pending.keySet()).forEach(number -> complete(number, gone));
+    }
+
+    // ---- our requests
+
+    Runnable send(RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
+        long number = ++lastNumber;
+        byte[] frame = RemoteCodec.frame(new RemoteMessage.Ask(number, request));
+        if (ChannelThreshold.REMOTE_REQUEST_BYTES.isExceededBy(frame.length)) {
+            done.accept(new RemoteResponse.Failed(
+                    ErrorCode.VALIDATION.text(),
+                    "the statement and its arguments take more than " + ChannelThreshold.REMOTE_REQUEST_BYTES.value()
+                            + " bytes"));
+            return () -> {};
+        }
+        Timers.Timer timer = queries.timers().after(limits.timeoutMs(), () -> timeOut(number, limits));
+        pending = pending.isEmpty() ? new TreeMap<>() : pending;
+        pending.put(number, new Pending(limits, new ByteWriter(), timer, done));
+        link.send(frame);
+        return () -> {
+            Pending open = pending.remove(number);
+            if (open != null) {
+                open.timer().cancel();
+                link.send(RemoteCodec.frame(new RemoteMessage.Cancel(number)));
+            }
+        };
+    }
+
+    private void timeOut(long number, RemoteQueries.Limits limits) {
+        link.send(RemoteCodec.frame(new RemoteMessage.Cancel(number)));
+        complete(number, failure("the device did not respond within " + limits.timeoutMs() / 1_000 + " s"));
+    }
+
+    private void receivePart(RemoteMessage.Part part) {
+        Pending open = pending.get(part.number());
+        if (open == null) {
+            return; // cancelled while it was in flight
+        }
+        if (!open.limits().reserveBytes().test(part.bytes().length)) {
+            link.send(RemoteCodec.frame(new RemoteMessage.Cancel(part.number())));
+            complete(
+                    part.number(),
+                    failure("the responses to this remote query take too much memory; LIMIT their rows"));
+            return;
+        }
+        open.body().bytes(part.bytes());
+        if (part.isLast()) {
+            complete(part.number(), new RemoteResponse.Rows(open.body().toByteArray()));
+        }
+    }
+
+    private void complete(long number, RemoteResponse response) {
+        Pending open = pending.remove(number);
+        if (open != null) {
+            open.timer().cancel();
+            open.done().accept(response);
+        }
+    }
+
+    private static RemoteResponse.Failed failure(String description) {
+        return new RemoteResponse.Failed(ErrorCode.QUERY_EXECUTION.text(), description);
+    }
+}

@@ -1,0 +1,23 @@
+package io.ibid.core.remote;
+
+import io.ibid.core.error.ErrorCode;
+import java.util.function.Consumer;
+
+/** Runs the statements that a server sends. Loop only. */
+public interface RequestHandler {
+
+    /** The handler of a peer that cannot run statements. */
+    RequestHandler REJECT_ALL = (request, done) -> {
+        done.accept(new RemoteResponse.Failed(
+                ErrorCode.QUERY_UNSUPPORTED.text(), "this device does not run remote queries"));
+        return () -> {};
+    };
+
+    /**
+     * Starts to run the statement, off the loop.
+     *
+     * @param done called on the loop, once; perhaps within this call
+     * @return cancels the request; no effect once it is done
+     */
+    Runnable start(RemoteRequest request, Consumer<RemoteResponse> done);
+}

@@ -1,0 +1,78 @@
+package io.ibid.peer.runtime.remote;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.remote.RemoteQueries;
+import io.ibid.core.remote.RemoteRequest;
+import io.ibid.core.remote.RemoteResponse;
+import io.ibid.peer.runtime.thread.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** One remote query in flight to several devices. Any thread but the loop's. */
+public final class RemoteQueryCall implements AutoCloseable {
+    private final Loop loop;
+    private final List<PeerKey> devices;
+    private final PeerResponse[] responses;
+    private final CountDownLatch pending;
+    /** Loop only. */
+    private final List<Runnable> cancels = new ArrayList<>();
+    /** Loop only. */
+    private long bytesLeft;
+
+    /** @param bytesMax the limit for all responses together */
+    RemoteQueryCall(
+            Loop loop,
+            RemoteQueries queries,
+            List<PeerKey> devices,
+            RemoteRequest request,
+            long timeoutMs,
+            long bytesMax) {
+        this.loop = loop;
+        this.devices = devices;
+        this.responses = new PeerResponse[devices.size()];
+        this.pending = new CountDownLatch(devices.size());
+        this.bytesLeft = bytesMax;
+        loop.execute(() -> start(queries, request, new RemoteQueries.Limits(timeoutMs, this::reserveBytes)));
+    }
+
+    private void start(RemoteQueries queries, RemoteRequest request, RemoteQueries.Limits limits) {
+        long startNs = System.nanoTime();
+        for (int i = 0; i < responses.length; i++) {
+            int index = i;
+            PeerKey peer = devices.get(i);
+            cancels.add(queries.send(peer, request, limits, response -> onResponse(index, peer, response, startNs)));
+        }
+    }
+
+    private boolean reserveBytes(long bytes) {
+        boolean fits = !HTTP_REMOTE_RESPONSES_BYTES.observe(bytes > bytesLeft);
+        bytesLeft -= fits ? bytes : 0;
+        return fits;
+    }
+
+    private void onResponse(int index, PeerKey peer, RemoteResponse response, long startNs) {
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        responses[index] = new PeerResponse(peer.toString(), response, elapsedMs);
+        pending.countDown();
+    }
+
+    /** Waits until every device has responded or failed; false on timeout. */
+    public boolean await(long timeoutMs) throws InterruptedException {
+        return pending.await(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** One for each device, once {@link #await} has returned true. */
+    public List<PeerResponse> responses() {
+        return List.of(responses);
+    }
+
+    /** Cancels the request on the devices that have not responded yet. */
+    @Override
+    public void close() {
+        loop.execute(() -> cancels.forEach(Runnable::run));
+    }
+}
