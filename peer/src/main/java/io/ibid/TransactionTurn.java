@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction under way. The thread that holds the writer turn runs its statements, one after the other as they come; the application's
+ * One transaction under way. The thread that holds the write lock runs its statements, one after the other as they come; the application's
  * function, and what hangs on the stages of its statements, run on other threads, which are marked, so that whoever calls the store there is told
  * instead of waiting for itself.
  */
@@ -59,7 +59,7 @@ final class TransactionTurn {
         return cause instanceof Exception e ? e : new CompletionException(cause);
     }
 
-    /** In the thread that holds the turn: from the function's call to its end. */
+    /** In the thread that holds the lock: from the function's call to its end. */
     @SuppressWarnings("FutureReturnValueIgnored") // adding to the queue does not fail
     <T> DittoTransaction.Result<T> serve(
             TransactionScope scope, DittoTransaction transaction, DittoTransactionFunction<T> function) {

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 /**
  * Forgets what nobody needs, every ten minutes: contents that for ten minutes no document has referred to and no handle, stream or fetch
  * has held, and parts that for a day nobody has gone on fetching. Looking for them is a worker's affair; whether one is forgotten is
- * decided on the loop and, as to documents, in the writer turn. First its rows go, then its file: a file without rows is deleted at the
+ * decided on the loop and, as to documents, under the write lock. First its rows go, then its file: a file without rows is deleted at the
  * next start. Loop only.
  */
 final class Collector {

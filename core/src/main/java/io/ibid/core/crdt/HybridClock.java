@@ -21,7 +21,7 @@ import io.ibid.core.threshold.StoreThreshold;
  * lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all that: an event is later than
  * everything in its document's vector, and {@link Authorship} covers documents that were forgotten.
  *
- * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the turn holder.
+ * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the holder of the write lock.
  */
 public final class HybridClock {
 

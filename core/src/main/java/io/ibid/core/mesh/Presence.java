@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends peer the records that the
+ * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends exchange the records that the
  * other lacks. From then on each relays new records to all remote peers but the one that sent them. Changes within a tenth of a second are
  * batched, and a peer announces its own record at most once a second. Each peer signs its record, so that no peer can speak for another.
  *
- * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it. Servers accept
+ * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it. Servers take
  * no part, because the devices of one server need not form one mesh: devices see each other only over links among themselves.
  *
  * <p>Loop only, except for {@link #graph}.
@@ -147,7 +147,7 @@ public final class Presence implements SideChannel {
         return description != null || !roster.isEmpty();
     }
 
-    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is disconnected to inform. */
+    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is left to inform. */
     private static Offload whileOpen(Offload offload) {
         return (work, done) -> offload.run(work, failure -> {
             if (!(failure instanceof IbidException refused && refused.code() == ErrorCode.STORE_CLOSED)) {

@@ -3,7 +3,7 @@ package io.ibid.core.storage;
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
  *
- * <p>Confinement: {@link #write} by one thread at a time (the holder of the writer turn); {@link #sync} may run beside writes and
+ * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside writes and
  * reads; snapshots are taken anywhere. All calls may block and may throw {@link io.ibid.core.error.IbidException} with
  * {@code store/backend}; after a failed write or sync the storage refuses further writes until it was reopened.
  */

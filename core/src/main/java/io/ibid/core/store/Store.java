@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One database at rest: decided changes go in, commits and snapshots come out.
  *
- * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the writer turn, {@link #publish} and {@link #close} to
- * the loop; {@link #published} may be called by anybody. The turn's handover is what makes one holder's writes visible to the next.
+ * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the write lock, {@link #publish} and {@link #close} to
+ * the loop; {@link #published} may be called by anybody. The lock's handover is what makes one holder's writes visible to the next.
  *
  * <p>After {@link #write} failed the store must not be written any more: what became of the batch is unknown until the storage is
  * opened again.
@@ -125,14 +125,14 @@ public final class Store implements AutoCloseable {
         spillTo(scratch, batchBytes / 2);
     }
 
-    /** Changes above this size, in bytes of memory, are written in parts from now on ({@code unit_bytes_max}). Holder of the writer turn. */
+    /** Changes above this size, in bytes of memory, are written in parts from now on ({@code unit_bytes_max}). Holder of the write lock. */
     public void limitBatches(long bytes) {
         batchMemory = new WriteMemory(account, bytes);
     }
 
     /**
      * Lets transactions put what they write into this storage from now on, when it is more than so many bytes. Of all that it holds the
-     * store uses the table {@code W} alone. Holder of the writer turn.
+     * store uses the table {@code W} alone. Holder of the write lock.
      */
     public void spillTo(Storage scratch, long keptBytesMax) {
         spill = new Spill(scratch, new WriteMemory(account, keptBytesMax));
@@ -260,7 +260,7 @@ public final class Store implements AutoCloseable {
         last.close();
     }
 
-    /** The state behind the last batch that was written, durable or not. Holder of the writer turn. */
+    /** The state behind the last batch that was written, durable or not. Holder of the write lock. */
     public Published written() {
         return head.newest();
     }

@@ -3,11 +3,11 @@ package io.ibid.core.store;
 import io.ibid.core.store.decision.Decision;
 import java.util.function.Consumer;
 
-/** The queue for the writer turn, first come first served. Implemented by the database; loop only. */
+/** The queue for the write lock, first come first served. Implemented by the database; loop only. */
 public interface Writer {
 
     /**
-     * Queues a decision. It runs off the loop as holder of the turn; its change is applied in the same turn.
+     * Queues a decision. It runs off the loop as holder of the lock; its change is applied under the same lock.
      *
      * @param done called once, on the loop, when the outcome is durable and, for a commit, published
      */

@@ -17,7 +17,7 @@ class WriteLockTest {
     private final WriteLock lock = new WriteLock(new Clock() {
         @Override
         public long wallMs() {
-            throw new AssertionError("how long a lock lasts has nothing to do with the time of day");
+            throw new AssertionError("how long the lock is held has nothing to do with the time of day");
         }
 
         @Override
@@ -41,7 +41,7 @@ class WriteLockTest {
     }
 
     @Test
-    void a_holder_takes_the_shared_writes_behind_it_in_their_order_but_never_one_behind_a_write_of_its_own_lock() {
+    void a_holder_takes_the_shared_writes_behind_it_in_their_order_but_never_one_behind_an_exclusive_write() {
         request("A", "b", "c", "D", "e");
         assertThat(taken()).containsExactly("b", "c");
         lock.release();
@@ -196,7 +196,7 @@ class WriteLockTest {
         }
     }
 
-    /** Capitals need a lock of their own. */
+    /** Capital letters name writes that are not shared. */
     private void request(String... names) {
         for (String name : names) {
             lock.request(new Named(name));

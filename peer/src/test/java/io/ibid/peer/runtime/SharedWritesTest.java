@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Statements that wait behind each other for the turn to write: whoever has it runs them, and still each is its caller's own. A
- * transaction that holds the turn makes them wait, in an order that the test knows.
+ * Statements that wait behind each other for the lock to write: whoever has it runs them, and still each is its caller's own. A
+ * transaction that holds the lock makes them wait, in an order that the test knows.
  */
 class SharedWritesTest {
     private static final int CALLERS = 12;
@@ -182,7 +182,7 @@ class SharedWritesTest {
         return OpenDatabase.open(DatabaseOptions.peer(folder.resolve("first"), "test"));
     }
 
-    /** Keeps the turn, with one document written, until {@code mayEnd}. */
+    /** Keeps the lock, with one document written, until {@code mayEnd}. */
     private Caller hold(OpenDatabase database) throws InterruptedException {
         CountDownLatch holds = new CountDownLatch(1);
         Caller holder = new Caller(() -> database.transaction(scope -> {

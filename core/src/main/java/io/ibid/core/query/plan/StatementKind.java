@@ -66,7 +66,7 @@ public enum StatementKind {
         return needs;
     }
 
-    /** Whether the statement changes documents and so needs the writer turn. */
+    /** Whether the statement changes documents and so needs the write lock. */
     public boolean isMutation() {
         return needs == Needs.TARGET;
     }

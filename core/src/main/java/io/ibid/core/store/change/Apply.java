@@ -37,7 +37,7 @@ import org.slf4j.Logger;
  * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on exactly this
  * state, as always on a peer, the result of the merge is known from deciding and is not worked out again.
  *
- * <p>One instance per change; confined to the holder of the writer turn.
+ * <p>One instance per change; confined to the holder of the write lock.
  */
 public final class Apply {
     private static final Logger log = Logs.of(Apply.class);

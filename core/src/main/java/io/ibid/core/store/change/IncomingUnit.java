@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A unit as a session has staged it, up to its CUT: deltas that are applied all together or not at all. Read by the holder of the
- * writer turn, while the session leaves it alone; it is walked more than once and never held in memory as a whole.
+ * write lock, while the session leaves it alone; it is walked more than once and never held in memory as a whole.
  */
 public interface IncomingUnit {
 

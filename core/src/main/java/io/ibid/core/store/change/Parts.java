@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * that are left are written; parts without it belong to nothing and are removed. A part is a list of finished writes, not a piece of the
  * change, so that going on after a crash decides nothing anew.
  *
- * <p>One use; holder of the writer turn.
+ * <p>One use; holder of the write lock.
  */
 public final class Parts {
 

@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
 
 /**
  * What a store takes from others: documents that it holds already, and those that one of its own subscriptions selects. Asked by the
- * holder of the writer turn, about documents that it does not hold unless said otherwise.
+ * holder of the write lock, about documents that it does not hold unless said otherwise.
  */
 public interface Reception {
 

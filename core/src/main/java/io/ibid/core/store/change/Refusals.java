@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * What was not taken of what others have sent: how many changes for which reason, and one document as an example where that is a sign of
- * something wrong. Filled by the holder of the writer turn, read on the loop afterwards.
+ * something wrong. Filled by the holder of the write lock, read on the loop afterwards.
  */
 public final class Refusals {
 

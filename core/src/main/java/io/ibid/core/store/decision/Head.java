@@ -33,7 +33,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state of the store, published or not, and what it takes to decide on changes to it. Only the holder of the writer turn
+ * The newest state of the store, published or not, and what it takes to decide on changes to it. Only the holder of the write lock
  * may use it, and only during that turn.
  */
 public final class Head {

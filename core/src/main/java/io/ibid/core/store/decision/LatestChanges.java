@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * Of each author the newest change that is here, since the store was opened. An author knows all that it has written before, so a change that comes
  * after a newer one of the same author was missing: something was shown without what it depends on. Of what other authors knew it says nothing.
- * Confined to the holder of the writer turn.
+ * Confined to the holder of the write lock.
  */
 final class LatestChanges {
 

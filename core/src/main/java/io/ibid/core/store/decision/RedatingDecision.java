@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Rewrites documents and retained copies that this store wrote while its clock was ahead, with times of the corrected clock ({@link Redating}). The caller
  * vouches that no other store has the misdated events. Documents with future events of other stores are left alone.
  *
- * <p>One use; confined to the holder of the writer turn.
+ * <p>One use; confined to the holder of the write lock.
  */
 public final class RedatingDecision {
     private final Head head;

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the documents of a transaction that is over into changes. Holder of the writer turn. */
+/** Turns the documents of a transaction that is over into changes. Holder of the write lock. */
 final class SealedDocuments {
 
     private final Image image;

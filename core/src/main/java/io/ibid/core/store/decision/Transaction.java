@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All that it writes in a document is one event under one dot. Its time is one tick of the hybrid clock, raised for documents
  * that have seen more.
  *
- * <p>Confined to the holder of the writer turn.
+ * <p>Confined to the holder of the write lock.
  */
 public final class Transaction implements Target {
 

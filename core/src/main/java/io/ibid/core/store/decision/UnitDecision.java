@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A unit may be much larger than memory, so it is walked, and per document only a hash is kept, to notice those with several
  * deltas; these are decided again afterwards, one at a time, with all that is known of them.
  *
- * <p>One use; confined to the holder of the writer turn.
+ * <p>One use; confined to the holder of the write lock.
  */
 final class UnitDecision {
     private static final int STORED_DOT_BYTES_MIN = 3;

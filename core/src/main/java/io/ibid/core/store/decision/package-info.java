@@ -6,7 +6,7 @@
  * io.ibid.core.store.decision.UnitDecision} on what a partner has sent, {@link io.ibid.core.store.decision.Reaper} on what is old enough to
  * be forgotten, {@link io.ibid.core.store.decision.IndexWork} on the next step of building an index.
  *
- * <p>Called by the holder of the writer turn only. Whatever is decided may still come to nothing, so nothing here changes the store.
+ * <p>Called by the holder of the write lock only. Whatever is decided may still come to nothing, so nothing here changes the store.
  */
 @NullMarked
 package io.ibid.core.store.decision;

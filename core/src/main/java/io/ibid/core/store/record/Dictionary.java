@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Small numbers for long names (collections, actors, stores): 1, 2, 3… in the order of their first use. It only grows. Read by any
- * thread; grown by the holder of the writer turn, provisionally until the batch that tells the disk was written, because a number
+ * thread; grown by the holder of the write lock, provisionally until the batch that tells the disk was written, because a number
  * that is used in a record but unknown after a restart would be a corrupt record.
  */
 public final class Dictionary<T> {

@@ -5,15 +5,15 @@ import io.ibid.core.error.IbidException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The time for which one transaction has the writer turn: as long as a statement of it runs, and between two statements until {@code
- * transaction_idle_timeout_seconds} are over. Then another thread takes the turn away, and the callback hears of it when it next executes
+ * The time for which one transaction has the write lock: as long as a statement of it runs, and between two statements until {@code
+ * transaction_idle_timeout_seconds} are over. Then another thread takes the lock away, and the callback hears of it when it next executes
  * something, or at its end. Any thread.
  */
 final class Lease {
     private static final int EXPIRED = -1;
     private static final int OVER = -2;
 
-    /** How many statements run, or one of the above. Waiting for the turn counts as one, until {@link #start}. */
+    /** How many statements run, or one of the above. Waiting for the lock counts as one, until {@link #start}. */
     private final AtomicInteger running = new AtomicInteger(1);
 
     private volatile long idleSinceNs = System.nanoTime();
@@ -34,7 +34,7 @@ final class Lease {
         }
     }
 
-    /** Throws when the turn was taken away. */
+    /** Throws when the lock was taken away. */
     void requireAlive() {
         if (running.get() == EXPIRED) {
             throw expired();
@@ -47,14 +47,14 @@ final class Lease {
         running.updateAndGet(count -> count > 0 ? count - 1 : count);
     }
 
-    /** The callback has returned: the turn stays with its thread from now on. Idempotent. */
+    /** The callback has returned: the lock stays with its thread from now on. Idempotent. */
     void finish() {
         if (running.getAndUpdate(count -> count == EXPIRED ? EXPIRED : OVER) == EXPIRED) {
             throw expired();
         }
     }
 
-    /** Ends the lease if nothing has run for so long; true when it did, and the turn is the caller's to release. */
+    /** Ends the lease if nothing has run for so long; true when it did, and the lock is the caller's to release. */
     boolean expire(long idleMs) {
         return running.get() == 0
                 && System.nanoTime() - idleSinceNs >= idleMs * 1_000_000

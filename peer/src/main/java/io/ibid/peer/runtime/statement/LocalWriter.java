@@ -5,8 +5,8 @@ import io.ibid.core.database.Write;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.peer.runtime.thread.FsyncExecutor;
 import io.ibid.peer.runtime.thread.Loop;
-import io.ibid.peer.runtime.thread.SyncLane;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalWriter {
     private final Database database;
     private final Loop loop;
-    private final SyncLane fsyncs;
+    private final FsyncExecutor fsyncs;
 
-    public LocalWriter(Database database, Loop loop, SyncLane fsyncs) {
+    public LocalWriter(Database database, Loop loop, FsyncExecutor fsyncs) {
         this.database = database;
         this.loop = loop;
         this.fsyncs = fsyncs;
@@ -197,7 +197,7 @@ public final class LocalWriter {
             }
         }
 
-        Outcome awaitOutcome(SyncLane fsyncs) {
+        Outcome awaitOutcome(FsyncExecutor fsyncs) {
             boolean interrupted = false;
             Outcome result = outcome;
             while (result == null) {

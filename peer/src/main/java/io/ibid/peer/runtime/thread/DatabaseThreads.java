@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * @param workers take what blocks off the loop
  */
 public record DatabaseThreads(
-        Loop loop, LoopTimers timers, SyncLane syncs, WorkerPool workers, ObserverThreads observers)
+        Loop loop, LoopTimers timers, FsyncExecutor syncs, WorkerPool workers, ObserverThreads observers)
         implements AutoCloseable {
 
     /**
@@ -19,7 +19,7 @@ public record DatabaseThreads(
      */
     public static DatabaseThreads of(String name, int workers, Consumer<Throwable> failed) {
         Loop loop = new Loop(name + "-loop", failed);
-        SyncLane syncs = new SyncLane(name + "-sync", loop);
+        FsyncExecutor syncs = new FsyncExecutor(name + "-sync", loop);
         return new DatabaseThreads(
                 loop,
                 new LoopTimers(loop),

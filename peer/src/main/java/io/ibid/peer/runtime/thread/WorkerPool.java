@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerPool implements Offload, AutoCloseable {
     private final Loop loop;
-    private final SyncLane syncs;
+    private final FsyncExecutor syncs;
     private final ThreadPoolExecutor threads;
 
-    public WorkerPool(String name, int size, Loop loop, SyncLane syncs) {
+    public WorkerPool(String name, int size, Loop loop, FsyncExecutor syncs) {
         this.loop = loop;
         this.syncs = syncs;
         this.threads = new ThreadPoolExecutor(

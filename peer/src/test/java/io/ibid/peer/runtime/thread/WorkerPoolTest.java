@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class WorkerPoolTest {
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final Loop loop = new Loop("the-loop", failures::add);
-    private final SyncLane syncs = new SyncLane("the-sync", loop);
+    private final FsyncExecutor syncs = new FsyncExecutor("the-sync", loop);
     private final WorkerPool workers = new WorkerPool("worker-", 2, loop, syncs);
 
     private final Queue<String> threads = new ConcurrentLinkedQueue<>();

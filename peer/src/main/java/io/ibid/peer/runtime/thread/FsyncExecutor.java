@@ -7,15 +7,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the syncs of one database, one at a time: on its own thread, or on the writer that caused it.
+ * Runs the fsyncs of one database, one at a time: on its own thread, or on the writer that caused it.
  *
- * <p>A writer that releases the turn is going to wait for the disk anyway. When the core asks for a sync while that writer drives the
+ * <p>A writer that releases the write lock is going to wait for the disk anyway. When the core asks for an fsync while that writer drives the
  * loop, the job is left for the writer, who takes it with {@link #help} before it parks; this is the leader of a group commit, without
- * two thread switches. Every other sync goes to the thread, which the first of them starts, and no writer takes it from there: the thread goes from
- * sync to sync without sleeping, while a writer would have to wake it for the next one. The core asks for the next sync only after the last one is
+ * two thread switches. Every other fsync goes to the thread, which the first of them starts, and no writer takes it from there: the thread goes from
+ * fsync to fsync without sleeping, while a writer would have to wake it for the next one. The core asks for the next fsync only after the last one is
  * done, so there is at most one job.
  */
-public final class SyncLane implements Offload, AutoCloseable {
+public final class FsyncExecutor implements Offload, AutoCloseable {
     private final Loop loop;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
     private final Thread thread;
@@ -25,10 +25,10 @@ public final class SyncLane implements Offload, AutoCloseable {
     private volatile @Nullable Thread helper;
     private volatile boolean closed;
 
-    /** A sync, and the thread that is to run it. */
+    /** An fsync, and the thread that is to run it. */
     private record Job(Runnable work, Thread runner) {}
 
-    public SyncLane(String name, Loop loop) {
+    public FsyncExecutor(String name, Loop loop) {
         this.loop = loop;
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::serve);
     }
@@ -48,7 +48,7 @@ public final class SyncLane implements Offload, AutoCloseable {
         Thread current = Thread.currentThread();
         Thread runner = helper == current ? current : thread;
         if (!job.compareAndSet(null, new Job(next, runner))) {
-            throw new AssertionError("a sync was asked for while another one waits");
+            throw new AssertionError("an fsync was asked for while another one waits");
         }
         if (runner != current) {
             wake();
@@ -64,7 +64,7 @@ public final class SyncLane implements Offload, AutoCloseable {
         }
     }
 
-    /** Runs {@code settle} on the loop; a sync that it asks for right there is left for this thread to {@link #help} with. */
+    /** Runs {@code settle} on the loop; an fsync that it asks for right there is left for this thread to {@link #help} with. */
     public void settleAndLead(Runnable settle) {
         Thread me = Thread.currentThread();
         loop.runSoon(() -> {
@@ -77,7 +77,7 @@ public final class SyncLane implements Offload, AutoCloseable {
         });
     }
 
-    /** Runs the sync that was left for this thread, if there is one. */
+    /** Runs the fsync that was left for this thread, if there is one. */
     public boolean help() {
         Job next = job.get();
         return next != null && next.runner == Thread.currentThread() && runWaiting();
