@@ -9,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
@@ -34,6 +35,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     private static final long UNREADABLE_RETRY_MS = 10_000;
 
     private final SyncHost host;
+    private final ReceiverRegistry receivers;
     private final Admission admission;
     private final DisconnectLog disconnectLog = new DisconnectLog();
     private final List<SideChannel> sideChannels = new ArrayList<>();
@@ -48,8 +50,9 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     private long retryIntervalMs;
     private boolean isRunning;
 
-    SessionManager(SyncHost host) {
+    SessionManager(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
+        this.receivers = receivers;
         this.admission = new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal());
     }
 
@@ -60,6 +63,11 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     @Override
     public List<SideChannel> sideChannels() {
         return sideChannels;
+    }
+
+    @Override
+    public ReceiverRegistry receivers() {
+        return receivers;
     }
 
     void setInterceptor(Interceptor interceptor) {
@@ -239,7 +247,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     private void discardBackfillsIfReplaced(PeerKey peer, @Nullable StoreId store) {
         PeerProgress known = host.peers().find(peer);
         if (store != null && (known == null || !store.equals(known.storeId()))) {
-            host.downloads().broken().take(store).forEach(host.downloads().broken()::discard);
+            receivers.discardBackfillsFrom(store);
         }
     }
 

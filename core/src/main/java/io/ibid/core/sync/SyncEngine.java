@@ -5,7 +5,6 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
-import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
@@ -21,13 +20,14 @@ import io.ibid.core.sync.peer.PeerRegistry;
 import io.ibid.core.sync.peer.RoutingFields;
 import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.peer.TokenCache;
 import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
-import io.ibid.core.sync.shared.BackfillRegistry;
 import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.shared.InitialSync;
-import io.ibid.core.sync.shared.Scratch;
+import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.shared.Supplies;
 import io.ibid.core.sync.shared.SyncConfig;
@@ -44,6 +44,7 @@ import java.util.stream.Stream;
  */
 public final class SyncEngine {
     private final SyncHost host;
+    private final ReceiverRegistry receivers;
     private final SessionManager sessions;
     private final SyncStatus status;
 
@@ -61,15 +62,14 @@ public final class SyncEngine {
             Access access,
             Supplier<StatementOptions> statements,
             Ablation ablation) {
-        Scratch scratch =
-                new Scratch(env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
+        TokenCache tokens = new TokenCache();
+        ProgressiveSync progressiveSync = new ProgressiveSync(env.timers(), this::onProgressiveSyncEnded);
+        this.receivers = new ReceiverRegistry(env, config, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {
             Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened);
-            BackfillRegistry backfills = new BackfillRegistry(
-                    scratch, env.clock(), env.timers(), opened.tokens(), this::onProgressiveSyncEnded);
-            PeerRegistry peers =
-                    new PeerRegistry(env, published, opened, writer, backfills.tokens(), this::onStatusChanged);
+            receivers.load(opened.tokens());
+            PeerRegistry peers = new PeerRegistry(env, published, opened, writer, tokens, this::onStatusChanged);
             this.host = new SyncHost(
                     config,
                     env,
@@ -83,13 +83,13 @@ public final class SyncEngine {
                     peers,
                     new MisdatedDocuments(env, published, writer, peers, this::isConnected),
                     new StoreIdRenewal(env.clock(), writer, this::onStoreIdRenewed),
-                    scratch,
-                    backfills,
+                    progressiveSync,
+                    receivers::isApplying,
                     deliveries,
                     new Supplies(),
                     this::onStatusChanged);
         }
-        this.sessions = new SessionManager(host);
+        this.sessions = new SessionManager(host, receivers);
         this.status = new SyncStatus(host, sessions, statements);
     }
 
@@ -149,14 +149,14 @@ public final class SyncEngine {
 
     /** Sets whether later initial syncs become visible progressively. */
     public void show(InitialSync mode) {
-        host.downloads().show(mode);
+        receivers.setInitialSync(mode);
     }
 
     // ---- events
 
     /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
-        host.downloads().onCommit(commit);
+        receivers.onCommit(commit);
         host.supplies().fresh().add(commit);
         host.peers().onCommit(commit);
         status.scheduleRefresh();
@@ -178,7 +178,7 @@ public final class SyncEngine {
 
     private void onStoreIdRenewed() {
         sessions.all().forEach(session -> session.fail(FaultCode.BUSY, "this store goes on under a new id"));
-        host.downloads().renewed();
+        receivers.onStoreRenewed();
     }
 
     private void onStatusChanged() {

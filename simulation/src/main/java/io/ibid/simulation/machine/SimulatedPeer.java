@@ -239,7 +239,10 @@ public final class SimulatedPeer {
                             ablation,
                             new Parameters(isServer, parameters),
                             config,
-                            access));
+                            InjectedFaults.weaken(access, ablation)));
+            if (!ablation.switches().isEmpty()) {
+                database.sync().intercept(new InjectedFaults(ablation, this, database.writer()));
+            }
         }
 
         /** Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to hold. */

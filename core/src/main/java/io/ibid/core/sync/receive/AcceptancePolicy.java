@@ -4,47 +4,46 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
- * What this database takes from its partners besides the documents that it holds: those that its own subscriptions select, and as a
- * server everything. Nobody can push what was not asked for. Immutable.
+ * Decides which documents this database accepts besides those that it holds: the ones that its subscriptions select, and on a server all.
+ * So no remote peer can push what was not requested. Built on the loop, and read under the write lock.
  */
 final class AcceptancePolicy implements Reception {
-    private final Predicate<DocumentKey> mayWrite;
-    private final Predicate<DocumentKey> mayRead;
-    private final boolean takesEverything;
-    private final boolean hasEverything;
+    private final Access access;
+    private final RemotePeer remote;
+    private final boolean isServer;
     private final boolean resurrects;
-    private final TreeSet<String> settled = new TreeSet<>();
-    private final TreeMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
+    private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
-    /**
-     * @param mayWrite what the supplier may change
-     * @param complete by some supplier
-     */
-    AcceptancePolicy(
-            Predicate<DocumentKey> mayWrite,
-            Predicate<DocumentKey> mayRead,
-            boolean takesEverything,
-            boolean resurrects,
-            List<SubscriptionQuery> wanted,
-            SortedSet<QueryKey> complete) {
-        this.mayWrite = mayWrite;
-        this.mayRead = mayRead;
-        this.takesEverything = takesEverything;
-        this.resurrects = resurrects;
-        this.hasEverything = complete.contains(QueryKey.EVERYTHING);
-        for (SubscriptionQuery query : wanted) {
+    /** Whether some sender has completed the query for all collections. */
+    private final boolean hasEverything;
+
+    /** The collections for which some sender has completed an unfiltered query. */
+    private final SortedSet<String> completeCollections = new TreeSet<>();
+
+    AcceptancePolicy(ReceiveContext context) {
+        SyncHost host = context.host();
+        SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
+        access = host.access();
+        remote = context.remote();
+        isServer = host.config().isServer();
+        resurrects = host.tombstones().resurrects() || remote.resurrects();
+        hasEverything = complete.contains(QueryKey.EVERYTHING);
+        for (SubscriptionQuery query : context.wanted()) {
             if (query.isUnfiltered() && complete.contains(QueryKey.of(query))) {
-                settled.add(query.collection());
+                completeCollections.add(query.collection());
             }
             queries.computeIfAbsent(query.collection(), name -> new ArrayList<>())
                     .add(query);
@@ -53,12 +52,12 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean admits(DocumentKey key) {
-        return mayWrite.test(key);
+        return access.mayWrite(remote, key);
     }
 
     @Override
     public boolean mayReveal(DocumentKey key) {
-        return mayRead.test(key);
+        return access.mayRead(remote, key);
     }
 
     @Override
@@ -68,18 +67,18 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public Interest interest(String collection) {
-        if (takesEverything && DocumentKey.isUserCollection(collection)) {
+        if (isServer && DocumentKey.isUserCollection(collection)) {
             return Interest.ALL;
         }
-        List<SubscriptionQuery> some = queries.getOrDefault(collection, List.of());
-        boolean takesAll = some.stream().anyMatch(SubscriptionQuery::isUnfiltered);
-        return takesAll ? Interest.ALL : some.isEmpty() ? Interest.NONE : Interest.SOME;
+        List<SubscriptionQuery> subscribed = queries.getOrDefault(collection, List.of());
+        boolean wantsAll = subscribed.stream().anyMatch(SubscriptionQuery::isUnfiltered);
+        return wantsAll ? Interest.ALL : subscribed.isEmpty() ? Interest.NONE : Interest.SOME;
     }
 
     @Override
     public boolean isSettled(String collection) {
-        return settled.contains(collection)
-                || (takesEverything && hasEverything && DocumentKey.isUserCollection(collection));
+        return completeCollections.contains(collection)
+                || (isServer && hasEverything && DocumentKey.isUserCollection(collection));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Set;
@@ -9,102 +8,108 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Compares, once a day, all that is complete with the supplier again. Equal sets cost twenty bytes a query; and no difference lives for longer,
- * whatever it came from: a mistake, a damaged disk, or a change that passed somebody who did not subscribe to it. Loop only.
+ * Reconciles all complete queries with the sender once a day. Equal sets cost twenty bytes a query. So no difference lasts longer than a
+ * day, whether it came from a bug, a damaged disk, or a change that passed a relay that did not subscribe to it. Loop only.
  */
 final class AntiEntropy {
-    /** The jitter is this fraction of the interval, so that peers that started together do not compare together. */
+    /** The jitter is this fraction of the interval, so that peers that started together do not reconcile together. */
     private static final int INTERVAL_PER_JITTER = 24;
 
-    /** One that is overdue lets the session catch up first. */
-    private static final long WAIT_MS_MIN = 10_000;
+    /** An overdue round lets the session catch up first. */
+    private static final long DELAY_MS_MIN = 10_000;
 
-    private final SyncHost host;
+    private static final long UNSCHEDULED = Long.MAX_VALUE;
+
+    private final ReceiveContext context;
     private final LocalSubscriptions queries;
     private final TokenTracker tokens;
     private final ReceiveReconciliation reconciliation;
-    /** The collections that the latest comparison of this session has covered. */
-    private final Set<String> covered = new TreeSet<>();
-    /** Monotonic. */
-    private long nextMs = Long.MAX_VALUE;
 
-    AntiEntropy(SyncHost host, LocalSubscriptions queries, TokenTracker tokens, ReceiveReconciliation reconciliation) {
-        this.host = host;
+    /** The collections that the latest round of this session has covered. */
+    private final Set<String> covered = new TreeSet<>();
+
+    /** On the monotonic clock. */
+    private long dueMs = UNSCHEDULED;
+
+    AntiEntropy(
+            ReceiveContext context,
+            LocalSubscriptions queries,
+            TokenTracker tokens,
+            ReceiveReconciliation reconciliation) {
+        this.context = context;
         this.queries = queries;
         this.tokens = tokens;
         this.reconciliation = reconciliation;
     }
 
-    /** Plans the next one. None where a rule is left out: it would mend what is to be seen. */
-    void plan() {
-        if (!host.ablation().switches().isEmpty()) {
+    /** Schedules the next round. There is none under an ablation, since it would repair the damage that the simulator must find. */
+    void schedule() {
+        if (!context.host().ablation().switches().isEmpty()) {
             return;
         }
-        long comparedMs = tokens.comparedMs();
-        long nowMs = host.env().clock().wallMs();
+        long nowMs = context.wallMs();
         long intervalMs = SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value();
         long jitterMs = intervalMs / INTERVAL_PER_JITTER;
-        // Without a token, or with a clock that was set back, a day from now.
-        long dueMs = (comparedMs > nowMs ? nowMs : comparedMs)
+        // Without a token, or with a clock that was set back, the interval starts now.
+        long dueWallMs = Math.min(tokens.lastAntiEntropyMs(), nowMs)
                 + intervalMs
                 - jitterMs
-                + host.env().randomness().below(2 * jitterMs);
-        nextMs = host.env().clock().monotonicMs() + Math.max(Math.min(WAIT_MS_MIN, intervalMs), dueMs - nowMs);
+                + context.host().env().randomness().below(2 * jitterMs);
+        dueMs = context.monotonicMs() + Math.max(Math.min(DELAY_MS_MIN, intervalMs), dueWallMs - nowMs);
     }
 
-    /** Makes the next comparison due now. */
-    void hasten() {
-        nextMs = host.env().clock().monotonicMs();
+    void scheduleNow() {
+        dueMs = context.monotonicMs();
     }
 
     /**
-     * Starts the comparison if it is due. Afterwards it catches up on collections that the app subscribes to later in the session. An app that
-     * starts every day would otherwise never compare those.
+     * Starts a round if one is due. After a round it catches up on collections to which the app subscribes later in the session. An app that
+     * starts every day would otherwise never reconcile those.
      *
-     * @param complete gives the numbers of the complete queries
+     * @param complete gives the ids of the complete queries
      */
     void startIfDue(Supplier<List<Long>> complete) {
         if (!reconciliation.isIdle()) {
             return;
         }
-        if (SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(host.env().clock().monotonicMs() >= nextMs)) {
-            compareAll(complete.get());
+        if (SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(context.monotonicMs() >= dueMs)) {
+            startFullRound(complete.get());
         } else if (!covered.isEmpty()) {
             List<Long> late = complete.get().stream()
-                    .filter(query -> !covered.contains(collectionOf(query)))
+                    .filter(id -> !covered.contains(collectionOf(id)))
                     .toList();
             if (!late.isEmpty()) {
-                compare(late, () -> {});
+                startRound(late, () -> {});
             }
         }
     }
 
-    private void compareAll(List<Long> complete) {
-        nextMs = Long.MAX_VALUE;
+    private void startFullRound(List<Long> complete) {
+        dueMs = UNSCHEDULED;
         covered.clear();
         if (complete.isEmpty()) {
-            plan();
+            schedule();
         } else {
-            compare(complete, () -> {
-                tokens.compared();
-                plan();
+            startRound(complete, () -> {
+                tokens.noteAntiEntropy();
+                schedule();
             });
         }
     }
 
-    private void compare(List<Long> some, Runnable then) {
-        some.forEach(query -> covered.add(collectionOf(query)));
-        reconciliation.compare(some, () -> {
-            then.run();
+    private void startRound(List<Long> ids, Runnable onEnd) {
+        ids.forEach(id -> covered.add(collectionOf(id)));
+        reconciliation.startRound(ids, () -> {
+            onEnd.run();
             if (reconciliation.hasCopiesLeft()) {
-                nextMs = host.env().clock().monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + WAIT_MS_MIN;
+                dueMs = context.monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + DELAY_MS_MIN;
             }
         });
     }
 
     /** The empty string for a server's query for all collections. */
-    private String collectionOf(long query) {
-        SubscriptionQuery selects = queries.query(query);
-        return selects == null ? "" : selects.collection();
+    private String collectionOf(long id) {
+        SubscriptionQuery query = queries.query(id);
+        return query == null ? "" : query.collection();
     }
 }

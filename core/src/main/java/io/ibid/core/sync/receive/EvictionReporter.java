@@ -1,95 +1,119 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 
-/** Documents that were evicted here and that a supplier must take for unknown again. Loop only. */
+/**
+ * Reports evicted documents in FORGET, so that the sender no longer assumes that we hold them. An eviction is unconfirmed until we apply a
+ * unit whose CUT names its FORGET as read. Loop only.
+ */
 final class EvictionReporter {
-    private List<DocumentKey> waiting = List.of();
-    private Map<DocumentKey, Told> told = Collections.emptyMap();
-    private long number;
+    private static final long UNSENT = Long.MAX_VALUE;
+
+    private final ReceiveContext context;
+    private List<DocumentKey> unsent = List.of();
+    private Map<DocumentKey, Eviction> unconfirmed = Collections.emptyMap();
+    private long lastForget;
 
     /**
-     * @param number of the message that tells of it
-     * @param commit our own, at which it was evicted first, or a lesser one
+     * @param forget the number of the FORGET that reports it, or {@link #UNSENT}
+     * @param commit our commit that evicted the document first, or an earlier one
      */
-    private record Told(long number, long commit) {}
+    private record Eviction(long forget, long commit) {}
 
-    /** @param commit our own, at which they were evicted, or a lesser one */
+    EvictionReporter(ReceiveContext context) {
+        this.context = context;
+    }
+
+    /** The documents that the commit has evicted, at most one more than may be unconfirmed. */
+    static List<DocumentKey> evictedBy(Commit commit) {
+        List<DocumentKey> evicted = new ArrayList<>();
+        for (Touch touch : commit.touched()) {
+            if (touch.evicted()) {
+                evicted.add(touch.key());
+                if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
+                    break;
+                }
+            }
+        }
+        return evicted;
+    }
+
+    /** Omits the documents that the remote peer may neither read nor write, since it must not learn their ids. */
+    List<DocumentKey> revealable(List<DocumentKey> documents) {
+        Access access = context.host().access();
+        return documents.stream()
+                .filter(key -> access.mayRead(context.remote(), key) || access.mayWrite(context.remote(), key))
+                .toList();
+    }
+
+    /** Queues the documents for {@link #flush}. They were evicted at this commit of ours or later. */
     void add(List<DocumentKey> documents, long commit) {
         if (documents.isEmpty()) {
             return;
         }
-        waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
-        waiting.addAll(documents);
-        told = told.isEmpty() ? new TreeMap<>() : told;
-        // Not yet told, so no CUT can have seen it.
-        documents.forEach(key -> told.merge(
+        unsent = unsent.isEmpty() ? new ArrayList<>() : unsent;
+        unsent.addAll(documents);
+        unconfirmed = unconfirmed.isEmpty() ? new TreeMap<>() : unconfirmed;
+        documents.forEach(key -> unconfirmed.merge(
                 key,
-                new Told(Long.MAX_VALUE, commit),
-                (before, now) -> new Told(now.number, Math.min(before.commit, now.commit))));
+                new Eviction(UNSENT, commit),
+                (earlier, later) -> new Eviction(UNSENT, Math.min(earlier.commit, commit))));
     }
 
-    /** How many evictions no CUT has confirmed yet. */
-    int unconfirmed() {
-        return told.size();
-    }
-
-    /** The next message to send, or null. */
-    Message.@Nullable Forget next() {
-        if (waiting.isEmpty()) {
-            return null;
+    /** Sends the queued documents, in as many messages as they need. */
+    void flush() {
+        List<DocumentKey> rest = unsent;
+        unsent = List.of();
+        while (!rest.isEmpty()) {
+            List<DocumentKey> part = rest.subList(0, ListBudget.countFitting(rest));
+            rest = rest.subList(part.size(), rest.size());
+            lastForget++;
+            part.forEach(key ->
+                    unconfirmed.computeIfPresent(key, (same, eviction) -> new Eviction(lastForget, eviction.commit)));
+            context.session().send(new Message.Forget(lastForget, part));
         }
-        List<DocumentKey> part = List.copyOf(waiting.subList(0, fitting(waiting)));
-        waiting.subList(0, part.size()).clear();
-        waiting = waiting.isEmpty() ? List.of() : waiting; // it may have grown large
-        number++;
-        part.forEach(key -> told.computeIfPresent(key, (same, before) -> new Told(number, before.commit)));
-        return new Message.Forget(number, part);
     }
 
-    /** How many of the documents one message takes; at least one of those there are. */
-    static int fitting(List<DocumentKey> documents) {
-        ListBudget budget = new ListBudget();
-        for (int i = 0; i < documents.size(); i++) {
-            if (!budget.takes(documents.get(i), 0)) {
-                return i;
+    int unconfirmedCount() {
+        return unconfirmed.size();
+    }
+
+    /** A copy of the evictions that a sender does not know if it has read up to this FORGET. */
+    Set<DocumentKey> unconfirmedAt(long forgetSeen) {
+        Set<DocumentKey> keys = new TreeSet<>();
+        unconfirmed.forEach((key, eviction) -> {
+            if (eviction.forget > forgetSeen) {
+                keys.add(key);
+            }
+        });
+        return keys;
+    }
+
+    /** Our commit up to which a sender knows all evictions if it has read up to this FORGET. */
+    long confirmedUpTo(long forgetSeen) {
+        long commit = context.head();
+        for (Eviction eviction : unconfirmed.values()) {
+            if (eviction.forget > forgetSeen) {
+                commit = Math.min(commit, eviction.commit - 1);
             }
         }
-        return documents.size();
+        return commit;
     }
 
-    /** Per document the message that told of it. */
-    SortedMap<DocumentKey, Long> numbers() {
-        SortedMap<DocumentKey, Long> numbers = new TreeMap<>();
-        told.forEach((key, one) -> numbers.put(key, one.number));
-        return numbers;
-    }
-
-    /**
-     * Our own commit up to which a supplier whose CUT takes the messages up to this one into account knows of all evictions.
-     *
-     * @param head the newest commit of ours, when there is nothing else to tell
-     */
-    long knownUpTo(long forgetSeen, long head) {
-        long known = head;
-        for (Told one : told.values()) {
-            if (one.number > forgetSeen) {
-                known = Math.min(known, one.commit - 1);
-            }
-        }
-        return known;
-    }
-
-    /** A unit that takes the messages up to this one into account was applied. */
-    void seen(long forgetSeen) {
-        told.values().removeIf(one -> one.number <= forgetSeen);
+    /** A unit was applied whose sender had read up to this FORGET. */
+    void confirm(long forgetSeen) {
+        unconfirmed.values().removeIf(eviction -> eviction.forget <= forgetSeen);
     }
 }

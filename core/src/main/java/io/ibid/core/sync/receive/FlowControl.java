@@ -2,10 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.StagingQuota;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
@@ -14,108 +11,105 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Lets a supplier send more as what has come is put away: of changes always, of downloads only while there is room at all. Whose changes use up the
- * room and do not end is cut. Loop only.
+ * Grants the sender credit as its changes are staged: always on the live lane, and on backfill lanes only while the {@link StagingQuota}
+ * allows it. Ends a session whose live lane fills the quota without a CUT. Loop only.
  */
 final class FlowControl {
     private static final Logger log = Logs.of(FlowControl.class);
 
-    private static final long LOOK_AGAIN_MS = 1_000;
+    private static final long POLL_MS = 1_000;
+    private static final long NOT_HOGGING = Long.MAX_VALUE;
 
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
+    private final ReceiveContext context;
     private final ReceiveLanes lanes;
-    private final UnitApplier application;
+    private final UnitApplier unit;
     private final StagingQuota quota;
-    /** Since when changes without an end take room that others lack. */
-    private long endlessFromMs = Long.MAX_VALUE;
 
-    private boolean isWaitTold;
-    private Timers.@Nullable Timer again;
+    /** Since when the live lane has taken space of a full quota without a CUT, on the monotonic clock. */
+    private long hoggingSinceMs = NOT_HOGGING;
 
-    FlowControl(
-            SyncHost host, SessionContext session, RemotePeer partner, ReceiveLanes lanes, UnitApplier application) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
+    private boolean hasLoggedPause;
+    private Timers.@Nullable Timer poll;
+
+    FlowControl(ReceiveContext context, ReceiveLanes lanes, UnitApplier unit) {
+        this.context = context;
         this.lanes = lanes;
-        this.application = application;
-        this.quota = host.scratch().quota();
+        this.unit = unit;
+        this.quota = context.registry().staging().quota();
     }
 
-    /** Something has come, or was put away. */
-    void look() {
+    /** Sends the CREDIT messages that are due. Called when changes have arrived or were flushed. */
+    void grantCredit() {
         if (overflowsStaging()) {
             disconnect();
             return;
         }
-        boolean mayDownload = mayDownload();
-        for (int number = 0; number < (mayDownload ? Limits.LANES : 1); number++) {
-            long total = lanes.toGrant(number);
+        boolean mayBackfill = mayBackfill();
+        for (int lane = 0; lane < (mayBackfill ? Limits.LANES : 1); lane++) {
+            long total = lanes.grant(lane);
             if (total > 0) {
-                session.send(new Message.Credit(number, total));
+                context.session().send(new Message.Credit(lane, total));
             }
         }
-        if (again == null && (!mayDownload || quota.isFull())) {
-            // Others make room, and do not tell.
-            again = host.env().timers().after(LOOK_AGAIN_MS, () -> {
-                again = null;
-                session.event(this::look);
+        if (poll == null && (!mayBackfill || quota.isFull())) {
+            // Other sessions free space without notifying this one.
+            poll = context.host().env().timers().after(POLL_MS, () -> {
+                poll = null;
+                context.session().event(this::grantCredit);
             });
         }
     }
 
-    private boolean mayDownload() {
-        if (!lanes.isDownloading() || quota.mayDownload(this)) {
+    private boolean mayBackfill() {
+        if (!lanes.hasBackfill() || quota.tryAdmitBackfill(this)) {
             return true;
         }
-        host.downloads().broken().discardAll();
-        if (quota.mayDownload(this)) {
+        context.registry().interrupted().discardAll();
+        if (quota.tryAdmitBackfill(this)) {
             return true;
         }
-        if (!isWaitTold) {
-            isWaitTold = true;
+        if (!hasLoggedPause) {
+            hasLoggedPause = true;
             log.warn(
-                    "a download from {} waits: too much is staged already for the {} bytes that staging_bytes_max allows",
-                    partner.peerKey(),
-                    host.config().stagingBytesMax());
+                    "The backfill from {} is paused until space is free: too much is staged for the {} bytes of staging_bytes_max",
+                    context.remote().peerKey(),
+                    context.host().config().stagingBytesMax());
         }
         return false;
     }
 
-    /** Whether the unit on the live lane can never be staged, or has kept the staging area full for too long. */
+    /** Whether the unit on the live lane can never be staged, or has kept the quota full for too long. */
     private boolean overflowsStaging() {
+        SyncConfig config = context.host().config();
         long staged = lanes.liveBytes();
-        long nowMs = host.env().clock().monotonicMs();
-        // Less than a supplier may send in one go fills nothing, and behind a CUT it waits for us.
-        boolean isEndless = quota.isFull() && staged > host.config().creditBytes() && !application.isBusy();
-        endlessFromMs = isEndless ? Math.min(endlessFromMs, nowMs) : Long.MAX_VALUE;
-        return staged > host.config().stagingBytesMax()
-                || (isEndless && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - endlessFromMs));
+        long nowMs = context.monotonicMs();
+        // One credit window is too little to blame, and behind a pending CUT the sender waits for us.
+        boolean isHogging = quota.isFull() && staged > config.creditBytes() && !unit.hasPendingCut();
+        hoggingSinceMs = isHogging ? Math.min(hoggingSinceMs, nowMs) : NOT_HOGGING;
+        return staged > config.stagingBytesMax()
+                || (isHogging && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - hoggingSinceMs));
     }
 
     /** The sender breaks no rule: it cannot know this peer's setting. */
     private void disconnect() {
         String cause = "a unit of more than " + lanes.liveBytes() + " bytes cannot be staged: staging_bytes_max allows "
-                + host.config().stagingBytesMax() + " for all remote peers; raise it";
-        log.warn("disconnecting {}: {}", partner.peerKey(), cause);
-        host.blamed(partner, cause);
-        session.fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
+                + context.host().config().stagingBytesMax() + " for all remote peers; raise it";
+        log.warn("Disconnecting {}: {}", context.remote().peerKey(), cause);
+        context.host().blamed(context.remote(), cause);
+        context.session().fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
     }
 
-    /** A unit has ended and was applied. */
-    void applied() {
-        endlessFromMs = Long.MAX_VALUE;
-        if (!lanes.isDownloading()) {
-            quota.endTurn(this);
+    void onUnitAcknowledged() {
+        hoggingSinceMs = NOT_HOGGING;
+        if (!lanes.hasBackfill()) {
+            quota.releasePriority(this);
         }
     }
 
     void close() {
-        quota.endTurn(this);
-        if (again != null) {
-            again.cancel();
+        quota.releasePriority(this);
+        if (poll != null) {
+            poll.cancel();
         }
     }
 }

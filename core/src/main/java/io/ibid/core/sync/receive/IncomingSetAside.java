@@ -1,87 +1,103 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.SetAsideList;
 import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SetAsideLedger;
-import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * The receiver's half of setting documents aside during one session: lists what was refused, reports it to the sender, and knows when
- * asking again can help.
+ * The receiver's half of setting documents aside during one session: lists what we have refused, reports it to the sender, and knows when a
+ * retry can succeed.
  *
- * <p>Reports are numbered, and the number is on disk no later than the resume token that passes the refused changes. So a sender that
- * has missed a report notices that in its next session. Loop only.
+ * <p>Reports are numbered, and the number is on disk no later than the resume token that passes the refused changes. So a sender that has
+ * missed a report notices that in its next session. Loop only.
  */
 final class IncomingSetAside {
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
-    private final SetAsideLedger ledger;
+    private static final Logger log = Logs.of(IncomingSetAside.class);
 
-    IncomingSetAside(SyncHost host, SessionContext session, RemotePeer partner) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
-        this.ledger = host.setAside(partner);
+    private final ReceiveContext context;
+    private final PeerProgress progress;
+
+    /** All refusals of this session; null while there are none, to keep an idle session small. */
+    private @Nullable Refusals total;
+
+    IncomingSetAside(ReceiveContext context) {
+        this.context = context;
+        this.progress = context.progress();
     }
 
     private SetAsideList list() {
-        return ledger.current().incoming();
+        return progress.setAside().incoming();
     }
 
-    private void update(SetAsideList list) {
-        ledger.update(ledger.current().withIncoming(list));
+    private void setList(SetAsideList list) {
+        progress.setSetAside(progress.setAside().withIncoming(list));
     }
 
-    /** Comes before RESUME. A sender that hears of refusals names all that it has set aside, so our list starts empty. */
-    void resume() {
-        if (partner.reportsRefusals()) {
-            update(SetAsideList.EMPTY);
-            if (ledger.lastReport() != 0) {
-                session.send(new Message.Refused(ledger.lastReport(), false, List.of()));
+    private boolean remoteReports() {
+        return context.remote().reportsRefusals();
+    }
+
+    /** Called before RESUME. A sender that understands reports names all that it has set aside, so our list starts empty. */
+    void start() {
+        if (remoteReports()) {
+            setList(SetAsideList.EMPTY);
+            if (progress.lastReport() != 0) {
+                context.session().send(new Message.Refused(progress.lastReport(), false, List.of()));
             }
         }
     }
 
     /**
-     * Whether this is the first session with reports after sessions without. The sender takes for delivered what was refused in those,
-     * and only a reconciliation brings it again. Asked once in a session.
+     * Returns whether this is the first session with reports after sessions without. The sender counts what we refused in those as
+     * delivered, and only a reconciliation brings it again. Called once in a session.
      */
-    boolean beginsReports() {
-        boolean wasUnreported = ledger.current().wasUnreported();
-        ledger.update(ledger.current().withUnreported(!partner.reportsRefusals()));
-        return wasUnreported && partner.reportsRefusals();
+    boolean takeUnreported() {
+        boolean wasUnreported = progress.setAside().wasUnreported();
+        progress.setSetAside(progress.setAside().withUnreported(!remoteReports()));
+        return wasUnreported && remoteReports();
     }
 
     /** The number of the next report, for a unit that is about to be decided. */
     long nextReport() {
-        return ledger.lastReport() + 1;
+        return progress.lastReport() + 1;
     }
 
     /** Stores the number of a report. Any thread. */
-    SidePut put(long report) {
-        return Acknowledgement.refusalReport(partner.peerKey().bytes(), report);
+    static SidePut reportPut(RemotePeer remote, long report) {
+        return Acknowledgement.refusalReport(remote.peerKey().bytes(), report);
     }
 
-    /** A unit was applied without these changes. Comes before its ACK, and also when the session has ended meanwhile. */
-    void refused(Refusals refusals, long report) {
+    Refusals refusals() {
+        return total == null ? new Refusals() : total;
+    }
+
+    /** A unit was applied without these changes. Called before its ACK, and also when the session has ended meanwhile. */
+    void report(Refusals refusals, long report) {
+        if (refusals.isEmpty()) {
+            return;
+        }
+        count(refusals);
         if (!refusals.needsReport()) {
             return;
         }
-        ledger.setLastReport(report);
+        progress.setLastReport(report);
         // A unit that made no commit has not stored the number.
-        host.writer().submit(head -> head.beside(List.of(put(report))), ignored -> {});
+        List<SidePut> puts = List.of(reportPut(context.remote(), report));
+        context.host().writer().submit(head -> head.beside(puts), ignored -> {});
 
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
         List<Message.Refusal> reported = new ArrayList<>();
@@ -91,10 +107,26 @@ final class IncomingSetAside {
             reported.add(new Message.Refusal(key, reason, refused.heldHlc()));
         });
         SetAsideList list = list().without(entries.keySet()).with(entries);
-        update(refusals.isTruncated() ? list.withUnlisted(SetAsideList.NO_MARK - 1) : list);
-        if (partner.reportsRefusals()) {
+        setList(refusals.isTruncated() ? list.withUnlisted(SetAsideList.NO_MARK - 1) : list);
+        if (remoteReports()) {
+            SessionContext session = context.session();
             session.event(() -> session.send(new Message.Refused(report, refusals.isTruncated(), reported)));
         }
+    }
+
+    /** Adds the refusals to those of the session, and logs the first one for each reason. */
+    private void count(Refusals refusals) {
+        Refusals earlier = refusals();
+        refusals.examples().forEach((reason, key) -> {
+            if (earlier.count(reason) == 0) {
+                String text = "refused a change of document " + key.id() + " in " + key.collection()
+                        + ", and any like it: " + reason.text();
+                log.warn("{}: {}", context.remote().peerKey(), text);
+                context.host().blamed(context.remote(), text);
+            }
+        });
+        earlier.add(refusals);
+        total = earlier;
     }
 
     private static SetAsideReason reason(Refusals.Reason reason) {
@@ -109,17 +141,17 @@ final class IncomingSetAside {
     void on(Message.SetAside notice) {
         SetAsideReason reason = notice.reason();
         if (reason == null) {
-            update(list().without(notice.documents()));
+            setList(list().without(notice.documents()));
         } else {
             SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
             notice.documents().forEach(key -> entries.put(key, new SetAsideList.Entry(reason, SetAsideList.NO_MARK)));
-            update(list().with(entries));
+            setList(list().with(entries));
         }
     }
 
-    /** Removes and returns the documents that are worth asking for again now. A new refusal lists them again. */
+    /** Removes and returns the documents that are worth a retry now. A new refusal lists them again. */
     List<DocumentKey> takeDue() {
-        long nowMs = host.env().clock().wallMs();
+        long nowMs = context.wallMs();
         if (list().leastMark() > nowMs) {
             return List.of();
         }
@@ -129,15 +161,15 @@ final class IncomingSetAside {
                 due.add(key);
             }
         });
-        update(list().without(due));
+        setList(list().without(due));
         return due;
     }
 
     /** Returns, once, whether documents were refused that neither side has listed. Only a reconciliation finds those. */
     boolean takeUnlisted() {
-        boolean hadUnlisted = list().hasUnlisted() && !partner.reportsRefusals();
+        boolean hadUnlisted = list().hasUnlisted() && !remoteReports();
         if (hadUnlisted) {
-            update(list().withoutUnlisted());
+            setList(list().withoutUnlisted());
         }
         return hadUnlisted;
     }

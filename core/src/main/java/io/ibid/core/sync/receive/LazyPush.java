@@ -1,134 +1,162 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.shared.EagerLinks;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.env.Env;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Whether a supplier sends its changes or only says which there are. When a unit brought nothing that another supplier had not brought before, word is
- * enough from then on. What does not come from the others soon after that word is asked for, and when they do not bring it at all twice in a row, so are
- * all changes to come. When they were only late, they get more time. So in a mesh changes travel along a tree, which mends itself. Loop only.
+ * Chooses whether a sender pushes changes (eager) or only digests of them (lazy), so that in a mesh the changes travel along a tree that
+ * repairs itself.
+ *
+ * <p>A session turns lazy when a unit brought nothing new and another session is eager. If a digest then names a change that we lack, the
+ * unit waits for another peer to bring it, and after a timeout we request it with NEED. The timeout grows when the other peers were only
+ * late. When they miss changes twice in a row, the session turns eager again. Loop only.
  */
-final class LazyPush implements EagerLinks.Link {
-    /** What others may bring is waited for this long, and up to three times as long. */
-    private static final long PATIENCE_MS = 100;
+final class LazyPush {
+    /** The shortest timeout. Jitter makes each wait up to three times as long. */
+    private static final long TIMEOUT_MS_MIN = 100;
 
-    /** After it was asked for changes again a supplier is not silenced for so long; each time twice as long. */
-    private static final long PAUSE_MS = 2_000;
+    /** A session that had to turn eager stays so for this long, and twice as long each time. */
+    private static final long EAGER_MS_MIN = 2_000;
 
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer supplier;
-    private final EagerLinks links;
-    private final Runnable onPatienceEnd;
-    private boolean isLazy;
-    private boolean isWaiting;
-    private boolean isPatient = true;
-    private long patienceMs = PATIENCE_MS;
-    private long pauseMs = PAUSE_MS;
+    private enum Mode {
+        EAGER,
+        LAZY
+    }
+
+    /** The current unit's wait for other peers. */
+    private enum Wait {
+        NONE,
+        RUNNING,
+        OVER
+    }
+
+    /** The modes of all sessions of one database. At least one session stays eager. */
+    static final class Group {
+        private final List<LazyPush> eager = new ArrayList<>();
+        private final List<LazyPush> lazy = new ArrayList<>();
+    }
+
+    private final ReceiveContext context;
+    private final Group group;
+    private final Runnable onWaitOver;
+
+    private Mode mode = Mode.EAGER;
+    private Wait wait = Wait.NONE;
+    private long timeoutMs = TIMEOUT_MS_MIN;
+    private long eagerMs = EAGER_MS_MIN;
     private long eagerUntilMs;
-    /** How often in a row something was asked for that nobody else has brought. */
+
+    /** Lets a timer notice that its unit is acknowledged. */
+    private long acknowledgedUnits;
+
+    /** Whether the current unit has needed a change while the session was lazy. */
+    private boolean hasSentNeed;
+
+    /** How often in a row we requested a change that no other peer brought. */
     private int misses;
 
-    private boolean hasMissed;
-    private long unit;
-
-    /** @param onPatienceEnd what was waited for has not come */
-    LazyPush(SyncHost host, SessionContext session, RemotePeer supplier, Runnable onPatienceEnd) {
-        this.host = host;
-        this.session = session;
-        this.supplier = supplier;
-        this.links = host.downloads().eagerLinks();
-        this.onPatienceEnd = onPatienceEnd;
-        links.eager(this);
+    /** @param onWaitOver called when the unit shall not wait any longer */
+    LazyPush(ReceiveContext context, Runnable onWaitOver) {
+        this.context = context;
+        this.group = context.registry().lazyPushGroup();
+        this.onWaitOver = onWaitOver;
+        group.eager.add(this);
     }
 
-    /** A unit of the supplier was acknowledged. */
-    void acknowledged(boolean wasAllKnown) {
-        unit++;
-        learn(wasAllKnown);
-        isWaiting = false;
-        isPatient = true;
-        if (wasAllKnown && !isLazy && supplier.canBeLazy() && nowMs() >= eagerUntilMs && links.areEnoughWithout(this)) {
-            isLazy = true;
-            links.lazy(this);
-            session.send(new Message.Mode(true));
+    /** @param wasRedundant whether the unit had changes, and we knew all of them already */
+    void onAcknowledged(boolean wasRedundant) {
+        acknowledgedUnits++;
+        wait = Wait.NONE;
+        if (hasSentNeed) {
+            // A redundant unit after a NEED shows that another peer was only late.
+            timeoutMs = wasRedundant
+                    ? SyncThreshold.LAZY_WAIT_MS.cap(2 * timeoutMs)
+                    : Math.max(timeoutMs / 2, TIMEOUT_MS_MIN);
+        }
+        misses = hasSentNeed && !wasRedundant ? misses + 1 : 0;
+        hasSentNeed = false;
+        if (wasRedundant
+                && mode == Mode.EAGER
+                && context.remote().canBeLazy()
+                && context.monotonicMs() >= eagerUntilMs
+                && group.eager.stream().anyMatch(other -> other != this)) {
+            switchTo(Mode.LAZY);
         }
     }
 
-    /** What was asked for in this unit has come from somebody else in the meantime, or it has not. */
-    private void learn(boolean wasAllKnown) {
-        if (hasMissed && wasAllKnown) {
-            patienceMs = SyncThreshold.LAZY_WAIT_MS.cap(2 * patienceMs);
-        } else if (hasMissed) {
-            patienceMs = Math.max(patienceMs / 2, PATIENCE_MS);
-        }
-        misses = hasMissed && !wasAllKnown ? misses + 1 : 0;
-        hasMissed = false;
-    }
-
-    /** Something is not here that the supplier has told of: whether others may bring it still. If not, it has to send it. */
-    boolean mayWait() {
-        if (isLazy && isPatient) {
-            if (!isWaiting) {
-                isWaiting = true;
-                long awaited = unit;
-                long waitMs = patienceMs + host.env().randomness().below(2 * patienceMs);
-                host.env().timers().after(waitMs, () -> {
-                    if (isWaiting && unit == awaited) {
-                        isPatient = false;
-                        session.event(onPatienceEnd);
-                    }
-                });
+    /** The unit builds on changes that we lack. Returns whether it waits for other peers; if not, the caller sends NEED. */
+    boolean tryWait() {
+        if (mode == Mode.LAZY && wait != Wait.OVER) {
+            if (wait == Wait.NONE) {
+                startWait();
             }
             return true;
         }
-        isWaiting = false;
-        isPatient = true;
-        // With what was asked for comes word of newer changes: while they go on, the unit would never be whole.
-        misses += hasMissed ? 1 : 0;
-        hasMissed = isLazy;
-        if (isLazy && SyncThreshold.LAZY_MISSES.isReachedBy(misses + 1)) {
-            hasMissed = false;
+        wait = Wait.NONE;
+        // The response to a NEED brings digests of newer changes. While those keep coming the unit never completes, so
+        // each round is a miss.
+        misses += hasSentNeed ? 1 : 0;
+        hasSentNeed = mode == Mode.LAZY;
+        if (mode == Mode.LAZY && SyncThreshold.LAZY_MISSES.isReachedBy(misses + 1)) {
+            hasSentNeed = false;
             misses = 0;
-            eagerUntilMs = nowMs() + pauseMs;
-            pauseMs = SyncThreshold.EAGER_PAUSE_MS.cap(2 * pauseMs);
-            beEager();
+            eagerUntilMs = context.monotonicMs() + eagerMs;
+            eagerMs = SyncThreshold.EAGER_PAUSE_MS.cap(2 * eagerMs);
+            switchTo(Mode.EAGER);
         }
         return false;
     }
 
-    /** Whether a unit waits for what others may bring. */
-    boolean isWaiting() {
-        return isWaiting && isPatient;
-    }
-
-    private void beEager() {
-        isLazy = false;
-        links.eager(this);
-        session.send(new Message.Mode(false));
-    }
-
-    @Override
-    public void becomeEager() {
-        session.event(() -> {
-            beEager();
-            if (isWaiting) {
-                isPatient = false;
-                onPatienceEnd.run();
+    private void startWait() {
+        wait = Wait.RUNNING;
+        long unit = acknowledgedUnits;
+        Env env = context.host().env();
+        env.timers().after(timeoutMs + env.randomness().below(2 * timeoutMs), () -> {
+            if (unit == acknowledgedUnits) {
+                context.session().event(this::endWait);
             }
         });
     }
 
-    private long nowMs() {
-        return host.env().clock().monotonicMs();
+    private void endWait() {
+        if (wait != Wait.NONE) {
+            wait = Wait.OVER;
+            onWaitOver.run();
+        }
     }
 
+    boolean isWaiting() {
+        return wait == Wait.RUNNING;
+    }
+
+    private void switchTo(Mode next) {
+        mode = next;
+        group.eager.remove(this);
+        group.lazy.remove(this);
+        (next == Mode.LAZY ? group.lazy : group.eager).add(this);
+        context.session().send(new Message.Mode(next == Mode.LAZY));
+    }
+
+    /** When the last eager session ends, all lazy ones turn eager. */
     void close() {
-        isWaiting = false;
-        links.ended(this);
+        group.lazy.remove(this);
+        if (group.eager.remove(this) && group.eager.isEmpty()) {
+            List.copyOf(group.lazy).forEach(LazyPush::takeOver);
+        }
+    }
+
+    private void takeOver() {
+        context.session().event(() -> {
+            switchTo(Mode.EAGER);
+            endWait();
+        });
+    }
+
+    @Override
+    public String toString() {
+        return "push=" + mode;
     }
 }

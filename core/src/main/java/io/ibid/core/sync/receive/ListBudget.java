@@ -2,23 +2,36 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.List;
 
-/** How many documents or queries one message's list takes; the first one always fits. */
+/** Limits the documents or queries in the list of one message. The first item always fits. */
 final class ListBudget {
+    /** The most that one entry of a version vector takes. */
+    static final int BYTES_PER_ACTOR = 26;
+
     private static final int BYTES_PER_ITEM = 8;
-    private static final int BYTES_PER_ACTOR = 26;
     private static final int BYTES_PER_CHAR = 3;
 
     private int items;
     private int bytes;
 
-    /** Whether one more fits, which then counts. */
-    boolean takes(DocumentKey key, int actors) {
-        return takes(BYTES_PER_CHAR * key.collection().length() + key.id().bytes().length + BYTES_PER_ACTOR * actors);
+    /** How many of the first documents fit into one list. */
+    static int countFitting(List<DocumentKey> documents) {
+        ListBudget budget = new ListBudget();
+        int count = 0;
+        while (count < documents.size() && budget.tryAdd(documents.get(count), 0)) {
+            count++;
+        }
+        return count;
     }
 
-    /** Likewise for an item of this size. */
-    boolean takes(int itemBytes) {
+    /** Counts a document with a version vector of so many actors, and returns whether it fits. */
+    boolean tryAdd(DocumentKey key, int actors) {
+        return tryAdd(BYTES_PER_CHAR * key.collection().length() + key.id().bytes().length + BYTES_PER_ACTOR * actors);
+    }
+
+    /** Counts an item of this size, and returns whether it fits. */
+    boolean tryAdd(int itemBytes) {
         bytes += BYTES_PER_ITEM + itemBytes;
         items++;
         return items == 1

@@ -1,147 +1,147 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.error.Ablation;
-import io.ibid.core.store.read.Published;
+import io.ibid.core.store.Decided;
 import io.ibid.core.sync.peer.QueryKey;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.wire.Message;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Shows the documents of a long first download as they come, where that weakens nothing that is complete: from servers only, since these never do
- * so themselves; only while everything that is complete here is live on this link; and never before the live lane is as far as they are.
- * The download is in order, and reported as complete, with the CUT that ends it. Loop only.
+ * Progressive initial sync: commits a large backfill in batches as it arrives, so that its documents are visible before its CUT. Only the
+ * CUT restores causal order and completes the queries. Three rules keep the batches from weakening a query that is complete:
+ *
+ * <ul>
+ *   <li>The sender is a server. Servers never sync progressively themselves.
+ *   <li>Every query that is complete here is live in this session.
+ *   <li>No batch is ahead of the live lane.
+ * </ul>
+ *
+ * <p>The backfill's {@link ReceiveLane} has its phase in this session, and {@link ProgressiveSync} the phase of the database. Loop only.
  */
 final class ProgressiveApplier {
-    private static final int PIECES_PER_CREDIT = 4;
+    private static final int BATCHES_PER_CREDIT_WINDOW = 4;
 
-    private final SyncHost host;
-    private final RemotePeer partner;
+    private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
     private final TokenTracker tokens;
-    private final UnitApplier application;
-    private final HeldReply held;
-    private final Ablation ablation;
+    private final UnitWriter writer;
+    private final UnitApplier unit;
+    private final HeldResponder held;
 
     ProgressiveApplier(
-            SyncHost host,
-            RemotePeer partner,
+            ReceiveContext context,
             ReceiveLanes lanes,
             LocalSubscriptions queries,
             TokenTracker tokens,
-            UnitApplier application,
-            HeldReply held) {
-        this.host = host;
-        this.partner = partner;
+            UnitWriter writer,
+            UnitApplier unit,
+            HeldResponder held) {
+        this.context = context;
         this.lanes = lanes;
         this.queries = queries;
         this.tokens = tokens;
-        this.application = application;
+        this.writer = writer;
+        this.unit = unit;
         this.held = held;
-        this.ablation = host.ablation();
     }
 
-    /** A lane was opened: says whether it may be shown early at all. */
-    void opened(ReceiveLane lane, Message.ResumeOk ok) {
-        boolean isFromServer = partner.isServer() || ablation.has(Ablation.Switch.PROGMULTI);
-        lane.showEarly(ok.lane() > 0
-                && isFromServer
-                && !host.config().isServer()
-                && host.downloads().initialSync().showsEarly(ok.bytes()));
+    /** Whether the lane that this message opens may be progressive at all. */
+    boolean isAllowedFor(Message.ResumeOk ok) {
+        return ok.lane() != ReceiveLanes.LIVE
+                && (context.remote().isServer() || isAblated(Ablation.Switch.PROGMULTI))
+                && !context.host().config().isServer()
+                && context.registry().initialSync().isProgressiveFor(ok.bytes());
     }
 
-    /** Something has come or was applied: shows what may be shown now. */
-    void look() {
-        // On their way from the stage to the store documents would be missing in the answer to HELD.
-        if (application.isApplying() || held.isOpen()) {
+    /** Commits a batch if one is ready. */
+    void applyNextBatch() {
+        // Documents on their way from staging to the store would be missing from the response to HELD.
+        if (writer.isBusy() || held.isBusy()) {
             return;
         }
-        if (ablation.has(Ablation.Switch.PROGRESSIVE)) {
-            showUnready();
-            return;
-        }
-        ResumeToken token = tokens.current();
-        boolean waitsForLive = token != null && !token.complete().isEmpty() && !ablation.has(Ablation.Switch.PROGLANE);
-        long upTo = token != null && waitsForLive ? token.commit() : Long.MAX_VALUE;
+        long batchBytesMin = context.host().config().creditBytes() / BATCHES_PER_CREDIT_WINDOW;
         for (ReceiveLane lane : lanes.backfills()) {
-            if (lane.showsEarly()
-                    && lane.staging().bytes() >= host.config().creditBytes() / PIECES_PER_CREDIT
-                    && queries.keysOf(lane.queries()).containsAll(shown()) // the token has room for one download
-                    && mayShow()) {
-                List<Segment> ready = lane.staging().takeReadUpTo(upTo);
-                if (!ready.isEmpty()) {
-                    show(lane, ready);
+            if (lane.isProgressive()
+                    && lane.staging().bytes() >= batchBytesMin
+                    // The token has room for one progressive backfill.
+                    && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
+                    && (weakensNoCompleteQuery() || isAblated(Ablation.Switch.PROGMULTI))) {
+                List<Segment> batch = lane.staging().takeReadUpTo(liveLaneCommit());
+                if (!batch.isEmpty()) {
+                    commit(lane, batch);
                     return;
                 }
             }
         }
     }
 
-    /** What the design does not do: everything becomes visible as it comes. */
-    private void showUnready() {
-        for (ReceiveLane lane : lanes.all()) {
-            List<Segment> some = lane.staging().takeReadUpTo(Long.MAX_VALUE);
-            if (!some.isEmpty()) {
-                application.show(some, null, isShown -> look());
-                return;
-            }
-        }
+    /** The sender's commit up to which the live lane is applied. There is no limit while no query is live. */
+    private long liveLaneCommit() {
+        ResumeToken token = tokens.current();
+        return token == null || token.complete().isEmpty() || isAblated(Ablation.Switch.PROGLANE)
+                ? Long.MAX_VALUE
+                : token.commit();
     }
 
-    /** Not while something is behind here that another supplier has completed, or an earlier session has or is about to. */
-    private boolean mayShow() {
-        SortedSet<QueryKey> behind = queries.keys(host.wantedOf(partner));
-        behind.removeIf(tokens::isComplete);
-        return ablation.has(Ablation.Switch.PROGMULTI)
-                || (host.downloads().preview().isFreeFor(partner.storeId())
-                        && !host.downloads().isApplying(partner.storeId())
-                        && Collections.disjoint(
-                                behind, host.downloads().tokens().complete()));
+    /** False if another sender has completed a query that this session has not, or an earlier session has or may be about to. */
+    private boolean weakensNoCompleteQuery() {
+        SortedSet<QueryKey> incomplete = queries.keys(context.wanted());
+        incomplete.removeIf(tokens::isComplete);
+        ReceiverRegistry registry = context.registry();
+        return registry.progressiveSync().isAvailableTo(context.sender())
+                && !registry.isApplying(context.sender())
+                && Collections.disjoint(incomplete, registry.completeQueries());
     }
 
-    private void show(ReceiveLane lane, List<Segment> ready) {
+    private void commit(ReceiveLane lane, List<Segment> batch) {
         SortedSet<QueryKey> keys = queries.keysOf(lane.queries());
-        host.downloads().preview().begin(partner.storeId(), keys);
-        ResumeToken.Partial partial = new ResumeToken.Partial(keys, lane.reachedWith(ready.getLast()), lane.tags());
-        application.show(ready, token(partial), isShown -> {
-            if (!isShown) {
-                // Something builds on what comes later, or on the live lane.
-                lanes.takeBack(lane, ready);
-                lane.showEarly(false);
+        context.registry().progressiveSync().start(context.sender(), keys);
+        ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
+        StagedUnit staged = writer.prepare(batch, 0, token);
+        writer.submit(staged, head -> head.unit(staged, staged.refusals()), decided -> {
+            boolean isApplied = UnitWriter.isApplied(decided);
+            if (isApplied || context.session().isEnded()) {
+                batch.forEach(Segment::discard);
             }
-            look();
+            if (decided instanceof Decided.Committed) {
+                tokens.advanceSaved(token);
+            }
+            if (context.session().isEnded()) {
+                lanes.discardUnit();
+            }
+            context.session().event(() -> {
+                if (!isApplied) {
+                    // Mostly, a delta builds on a later part of the backfill or on the live lane.
+                    lanes.restage(lane, batch);
+                }
+                applyNextBatch();
+                unit.commitIfReady();
+            });
         });
     }
 
-    private ResumeToken token(ResumeToken.Partial partial) {
-        try (Published published = host.published()) {
-            return tokens.showing(partial, published.commitId());
-        }
-    }
-
-    /** A unit was applied, or the session begins: perhaps nothing that is wanted is shown in part any more. */
-    void applied() {
-        SortedSet<QueryKey> unfinished = host.downloads().preview().shownBy(partner.storeId());
-        if (!unfinished.isEmpty() || !shown().isEmpty()) {
-            SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
-            tokens.wanted(wanted); // one may have been cancelled while the token was written
+    /** After a unit and at the start of the session: ends the progressive sync once all its queries are complete or cancelled. */
+    void onTokenChanged() {
+        ProgressiveSync sync = context.registry().progressiveSync();
+        SortedSet<QueryKey> unfinished = sync.queriesFrom(context.sender());
+        if (!unfinished.isEmpty() || !tokens.partialQueries().isEmpty()) {
+            SortedSet<QueryKey> wanted = queries.keys(context.wanted());
+            // A query may have been cancelled while the token was being written.
+            tokens.restrictTo(wanted);
             unfinished.removeIf(query -> !wanted.contains(query) || tokens.isComplete(query));
-            if (unfinished.isEmpty() && shown().isEmpty()) {
-                host.downloads().preview().end(partner.storeId());
+            if (unfinished.isEmpty() && tokens.partialQueries().isEmpty()) {
+                sync.end(context.sender());
             }
         }
-        look();
+        applyNextBatch();
     }
 
-    /** The queries that are shown in part. */
-    private SortedSet<QueryKey> shown() {
-        ResumeToken token = tokens.current();
-        ResumeToken.Partial partial = token == null ? null : token.partial();
-        return partial == null ? Collections.emptySortedSet() : partial.queries();
+    private boolean isAblated(Ablation.Switch rule) {
+        return context.host().ablation().has(rule);
     }
 }

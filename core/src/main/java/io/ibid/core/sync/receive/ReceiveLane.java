@@ -1,7 +1,8 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.sync.peer.QueryKey;
-import io.ibid.core.sync.shared.CreditWindow;
+import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,23 +13,60 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes on one lane until a CUT ends it: which queries it is for, what has come, and how far the supplier is with it. Loop only.
+ * One lane of a session: the queries that its next CUT completes, the changes staged so far, and the sender's last checkpoint. A backfill
+ * lane ends with its CUT or with the session. The live lane stays in {@link Phase#STAGING}. Loop only.
  */
 final class ReceiveLane {
+
+    private enum Phase implements CheckedPhase<Phase> {
+        NEW,
+        /** Changes are staged until the CUT. */
+        STAGING,
+        /** {@link ProgressiveApplier} commits staged changes before the CUT. */
+        PROGRESSIVE,
+        /** All its queries were cancelled. Changes are dropped as they arrive, and the CUT still comes. */
+        ABANDONED,
+        /** Its CUT has arrived, and its changes belong to the unit. */
+        COMPLETE,
+        /** The session has ended first, and its changes belong to an {@link InterruptedBackfill}. */
+        INTERRUPTED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case NEW -> next == STAGING || next == PROGRESSIVE;
+                // A further RESUME_OK adds queries to a lane, which starts it again.
+                case STAGING, PROGRESSIVE -> next != NEW;
+                case ABANDONED -> next != NEW && next != INTERRUPTED;
+                case COMPLETE, INTERRUPTED -> false;
+            };
+        }
+    }
+
+    /** From which checkpoints another session could resume the backfill. It only ever moves down this list. */
+    private enum Resumable {
+        FROM_ANY_CHECKPOINT,
+        /** The sender has gone back. The checkpoints of earlier segments may hold for fewer queries, or for another filter. */
+        FROM_LAST_CHECKPOINT,
+        NEVER
+    }
+
+    private final int number;
     private final Staging staging;
     private final CreditWindow credit;
+
+    private Phase phase = Phase.NEW;
+    private Resumable resumable = Resumable.FROM_ANY_CHECKPOINT;
     private SortedSet<Long> queries = Collections.emptySortedSet();
-    private List<Message.Wanted> needed = List.of();
-    private Message.@Nullable Milestone reached;
+
+    /** The sender's filter tags at the last checkpoint. */
     private SortedMap<String, Long> tags = Message.NO_TAGS;
-    private boolean isWanted = true;
-    private boolean isResumable = true;
-    private boolean showsEarly;
 
-    /** The places of earlier segments may be those of fewer queries, or of another filter. */
-    private boolean hasGoneBack;
+    /** Of a resumed backfill: the documents that an earlier session has named in NEED, and that must be sent again. */
+    private List<Message.Wanted> needed = List.of();
 
-    ReceiveLane(Staging staging, CreditWindow credit) {
+    ReceiveLane(int number, Staging staging, CreditWindow credit) {
+        this.number = number;
         this.staging = staging;
         this.credit = credit;
     }
@@ -37,107 +75,118 @@ final class ReceiveLane {
         return staging;
     }
 
-    /** The queries that its next CUT completes, by their numbers. */
+    /** The ids of the queries that the lane's next CUT completes. */
     SortedSet<Long> queries() {
         return queries;
     }
 
-    /** Opens it, or adds queries to it, which sends it back. */
-    void open(Message.ResumeOk ok) {
-        isWanted = true;
-        hasGoneBack |= reached != null;
-        reach(null);
-        SortedSet<Long> more = new TreeSet<>(queries);
-        more.addAll(ok.queries());
-        more.addAll(ok.returning());
-        queries = more.isEmpty() ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(more);
+    /** Opens the lane, or adds queries to it. Then the sender goes back, and its checkpoint is void. */
+    void open(Message.ResumeOk ok, boolean isProgressive) {
+        noteRewind();
+        staging.setCheckpoint(null);
+        SortedSet<Long> all = new TreeSet<>(queries);
+        all.addAll(ok.queries());
+        all.addAll(ok.returning());
+        queries = all.isEmpty() ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(all);
+        phase = phase.transitionTo(isProgressive ? Phase.PROGRESSIVE : Phase.STAGING, this);
     }
 
-    /** Goes on with a download of an earlier session. */
-    void carryOn(InterruptedBackfill download) {
-        staging.adopt(download.staged());
-        reach(download.reached());
-        tags = download.tags();
-        needed = List.copyOf(download.needed());
+    /** Continues the backfill of an earlier session. */
+    void resume(InterruptedBackfill backfill) {
+        staging.prepend(backfill.segments());
+        staging.setCheckpoint(backfill.checkpoint());
+        tags = backfill.tags();
+        needed = List.copyOf(backfill.needed());
     }
 
-    /** Nobody wants anything of it any more. Its CUT will come all the same. */
+    /** @param currentTags the sender's filter tags, including those of this CHUNK */
+    void stage(Message.Chunk chunk, SortedMap<String, Long> currentTags) {
+        credit.consume(chunk.length());
+        staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
+        if (phase != Phase.ABANDONED) {
+            chunk.entries().forEach(entry -> staging.add(entry.key(), entry.delta()));
+        }
+        staging.endChunk(chunk.length());
+        if (chunk.reached() != null) {
+            if (!currentTags.equals(tags)) {
+                noteRewind();
+            }
+            staging.setCheckpoint(chunk.reached());
+            tags = currentTags;
+        }
+    }
+
+    private void noteRewind() {
+        if (staging.checkpoint() != null && resumable == Resumable.FROM_ANY_CHECKPOINT) {
+            resumable = Resumable.FROM_LAST_CHECKPOINT;
+        }
+    }
+
+    /** If the session ends before the CUT, the backfill starts over. */
+    void forbidResume() {
+        resumable = Resumable.NEVER;
+    }
+
+    /** Whether batches may be committed before the CUT. They may not while needed documents are missing from them. */
+    boolean isProgressive() {
+        return phase == Phase.PROGRESSIVE && needed.isEmpty();
+    }
+
+    /** What the resume token records once all segments up to this one are committed. */
+    ResumeToken.Partial progressAfter(Segment last, SortedSet<QueryKey> keys) {
+        return new ResumeToken.Partial(
+                keys, resumable == Resumable.FROM_ANY_CHECKPOINT ? last.checkpoint() : null, tags);
+    }
+
+    /** Takes back a progressive batch that could not be committed. The rest of the backfill waits for the CUT. */
+    void restage(List<Segment> batch) {
+        staging.prepend(batch);
+        if (phase == Phase.PROGRESSIVE) {
+            phase = phase.transitionTo(Phase.STAGING, this);
+        }
+    }
+
     void abandon() {
-        isWanted = false;
+        phase = phase.transitionTo(Phase.ABANDONED, this);
         staging.discard();
     }
 
-    /** Another session cannot go on with it. */
-    void mustBeginAgain() {
-        isResumable = false;
-    }
-
-    /** @param filter the supplier's, as it has told us last */
-    void take(Message.Chunk chunk, SortedMap<String, Long> filter) {
-        credit.received(chunk.length());
-        staging.readAt(chunk.readAt(), showsEarly);
-        if (isWanted) {
-            chunk.entries().forEach(entry -> staging.add(entry.key(), entry.delta()));
-        }
-        staging.endFrame(chunk.length());
-        if (chunk.reached() != null) {
-            hasGoneBack |= reached != null && !filter.equals(tags);
-            reach(chunk.reached());
-            tags = filter;
-        }
-    }
-
-    private void reach(Message.@Nullable Milestone place) {
-        reached = place;
-        staging.reached(place);
-    }
-
-    /** Where another session could go on once all up to this segment is applied; null for nowhere. */
-    Message.@Nullable Milestone reachedWith(Segment last) {
-        return isResumable && !hasGoneBack ? last.reached() : null;
-    }
-
-    /** The supplier's filter as of {@link #reached}. */
-    SortedMap<String, Long> tags() {
-        return tags;
-    }
-
-    /** Whether what it brings is shown as it comes. */
-    boolean showsEarly() {
-        return isWanted && showsEarly && needed.isEmpty();
-    }
-
-    void showEarly(boolean does) {
-        showsEarly = does;
-    }
-
-    /** How far the supplier is with what has come; null when it has not said, or when that is of no use. */
-    Message.@Nullable Milestone reached() {
-        return isResumable && isWanted ? reached : null;
-    }
-
-    /** What is here of it, for another session; null when that would have to begin again. */
-    @Nullable
-    InterruptedBackfill leave(SortedSet<QueryKey> keys) {
-        Message.Milestone place = reached();
-        return place == null || keys.isEmpty()
-                ? null
-                : new InterruptedBackfill(keys, staging.take(), place, tags, needed);
+    /**
+     * Ends the backfill at its CUT.
+     *
+     * @param keys those of its queries that are still wanted
+     * @return its changes, and what another session could resume if this one ends before they are committed
+     */
+    InterruptedBackfill complete(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> currentTags) {
+        phase = phase.transitionTo(Phase.COMPLETE, this);
+        return new InterruptedBackfill(
+                resumable == Resumable.NEVER ? Collections.emptySortedSet() : keys,
+                new ArrayList<>(staging.takeAll()),
+                new Message.Milestone(cut.commit(), null, cut.commit(), cut.chain()),
+                currentTags,
+                new ArrayList<>());
     }
 
     /**
-     * A CUT ends it.
+     * Ends the backfill because the session has ended.
      *
-     * @param keys its queries, as far as they are wanted
-     * @param cut what the supplier has said
+     * @param keys those of its queries that are still wanted
+     * @return null if the backfill has to start over
      */
-    InterruptedBackfill close(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> filter) {
-        Message.Milestone end = new Message.Milestone(cut.commit(), null, cut.commit(), cut.chain());
-        return new InterruptedBackfill(
-                isResumable ? keys : Collections.emptySortedSet(),
-                new ArrayList<>(staging.take()),
-                end,
-                filter,
-                new ArrayList<>());
+    @Nullable
+    InterruptedBackfill interrupt(SortedSet<QueryKey> keys) {
+        Message.Milestone checkpoint = staging.checkpoint();
+        if (checkpoint == null || resumable == Resumable.NEVER || phase == Phase.ABANDONED || keys.isEmpty()) {
+            return null;
+        }
+        phase = phase.transitionTo(Phase.INTERRUPTED, this);
+        return new InterruptedBackfill(keys, staging.takeAll(), checkpoint, tags, needed);
+    }
+
+    @Override
+    public String toString() {
+        Message.Milestone checkpoint = staging.checkpoint();
+        return "lane " + number + " " + phase + " queries=" + queries.size() + " staged=" + staging.bytes()
+                + (checkpoint == null ? "" : " checkpoint=" + checkpoint.commit());
     }
 }

@@ -1,8 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.shared.CreditWindow;
-import io.ibid.core.sync.shared.Scratch;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -15,184 +13,190 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All that a supplier has sent and that is not applied yet: on the live lane and on each backfill what has come since its last CUT, and the
- * unit that a CUT has closed. Loop only.
+ * Owns all changes of one session that are not applied yet: those on the open lanes, and the unit that a CUT has closed. Loop only.
  */
 final class ReceiveLanes {
-    private static final int LIVE = 0;
+    static final int LIVE = 0;
 
-    private final LocalSubscriptions own;
-    private final Function<CreditWindow, ReceiveLane> lanes;
-    /** The open ones, by number. */
-    private final ByLane<ReceiveLane> byNumber = new ByLane<>();
-    /** By number too, but it counts for the whole session. */
+    private final LocalSubscriptions queries;
+    private final long creditBytes;
+    private final Function<CreditWindow, Staging> newStaging;
+    private final ByLane<ReceiveLane> open = new ByLane<>();
+
+    /** Credit counts over the whole session, so it outlasts the backfills that use a lane number. */
     private final ByLane<CreditWindow> credits = new ByLane<>();
 
-    private final long creditBytes;
-
-    private boolean hasBegunEverything;
+    /** The segments that CUTs have closed, in the order in which they are applied. After a NEED, the next CUT adds to them. */
     private List<Segment> unit = List.of();
-    /** The backfills that are a part of the unit. */
-    private List<InterruptedBackfill> closed = List.of();
 
-    ReceiveLanes(LocalSubscriptions own, long creditBytes, Function<CreditWindow, ReceiveLane> lanes) {
-        this.own = own;
+    /** The backfills in the unit, in the form in which another session could resume them. */
+    private List<InterruptedBackfill> unitBackfills = List.of();
+
+    /** Whether a lane has carried the query for all collections before. */
+    private boolean hasOpenedEverything;
+
+    ReceiveLanes(LocalSubscriptions queries, long creditBytes, Function<CreditWindow, Staging> newStaging) {
+        this.queries = queries;
         this.creditBytes = creditBytes;
-        this.lanes = lanes;
+        this.newStaging = newStaging;
     }
 
-    ReceiveLane open(Message.ResumeOk ok) {
-        ReceiveLane lane = byNumber.get(
-                ok.lane(), number -> lanes.apply(credits.get(number, any -> new CreditWindow(creditBytes))));
-        lane.open(ok);
+    // ---- lanes
+
+    ReceiveLane open(Message.ResumeOk ok, boolean isProgressive) {
+        CreditWindow credit = credits.get(ok.lane(), number -> new CreditWindow(creditBytes));
+        ReceiveLane lane = open.get(ok.lane(), number -> new ReceiveLane(number, newStaging.apply(credit), credit));
+        lane.open(ok, isProgressive);
         if (lane.queries().contains(Message.Query.EVERYTHING)) {
-            if (hasBegunEverything) {
-                lane.mustBeginAgain(); // it brings only the collections whose scope has opened
+            if (hasOpenedEverything) {
+                // This time the lane carries only the collections whose sync scope has opened.
+                lane.forbidResume();
             }
-            hasBegunEverything = true;
+            hasOpenedEverything = true;
         }
         return lane;
     }
 
-    /** The supplier has opened its lanes. */
-    boolean isOpen() {
-        return byNumber.find(LIVE) != null;
-    }
-
-    /** How many bytes the supplier may send on the lane in all, when that is worth a message now; else 0. */
-    long toGrant(int number) {
-        CreditWindow credit = credits.find(number);
-        return credit == null ? 0 : credit.toGrant();
-    }
-
-    /** The lane that a message speaks of. */
-    ReceiveLane get(int number, String message) {
-        ReceiveLane lane = byNumber.find(number);
+    /** The open lane that a message of this type names. */
+    ReceiveLane get(int number, String messageType) {
+        ReceiveLane lane = open.find(number);
         if (lane == null) {
-            throw new ProtocolException(message + " on lane " + number + ", which is not open");
+            throw new ProtocolException(messageType + " on lane " + number + ", which is not open");
         }
         return lane;
     }
 
-    /** The bytes that are staged on the live lane. */
+    List<ReceiveLane> backfills() {
+        return open.from(LIVE + 1);
+    }
+
+    boolean hasBackfill() {
+        return !backfills().isEmpty();
+    }
+
+    /** The ids of the queries on open backfills. A CUT of another lane does not complete them. */
+    SortedSet<Long> backfillQueries() {
+        SortedSet<Long> ids = new TreeSet<>();
+        backfills().forEach(lane -> ids.addAll(lane.queries()));
+        return ids;
+    }
+
+    /** The bytes staged on the live lane. */
     long liveBytes() {
-        ReceiveLane live = byNumber.find(LIVE);
+        ReceiveLane live = open.find(LIVE);
         return live == null ? 0 : live.staging().bytes();
     }
 
-    List<ReceiveLane> all() {
-        return byNumber.from(LIVE);
+    /** See {@link CreditWindow#grant}. */
+    long grant(int number) {
+        CreditWindow credit = credits.find(number);
+        return credit == null ? 0 : credit.grant();
     }
 
-    /** The open lanes but the live one. */
-    List<ReceiveLane> backfills() {
-        return byNumber.from(LIVE + 1);
-    }
-
-    boolean isDownloading() {
-        return all().size() > 1;
-    }
-
-    /** The queries of open backfills: a CUT of the live lane alone says nothing of them. */
-    SortedSet<Long> behind() {
-        SortedSet<Long> behind = new TreeSet<>();
-        backfills().forEach(lane -> behind.addAll(lane.queries()));
-        return behind;
-    }
-
-    /** The set of wanted queries has changed: what only others were to bring is let go. */
-    void revised() {
+    /** Abandons the backfills whose queries were all cancelled. */
+    void abandonUnwanted() {
         backfills().stream()
-                .filter(lane -> own.keysOf(lane.queries()).isEmpty())
+                .filter(lane -> queries.keysOf(lane.queries()).isEmpty())
                 .forEach(ReceiveLane::abandon);
     }
 
-    /** Another session cannot go on with what is here: documents were evicted that the supplier takes to be here, or some of it was lost. */
-    void mustBeginAgain() {
-        backfills().forEach(ReceiveLane::mustBeginAgain);
-        closed = List.of();
+    /** Seals the open segments, and returns all segments of the unit and of the lanes. */
+    List<Segment> sealAll() {
+        List<Segment> all = new ArrayList<>(unit);
+        open.from(LIVE).forEach(lane -> all.addAll(lane.staging().seal()));
+        return all;
     }
 
-    /**
-     * A CUT: what its lanes have brought becomes a part of the unit. The backfill before the live lane, which may know later versions.
-     *
-     * @param filter the supplier's, as it has told us last
-     * @return what came on the backfill
-     */
-    List<Segment> close(Message.Cut cut, SortedMap<String, Long> filter) {
+    // ---- the unit
+
+    /** Moves the changes of the CUT's lanes into the unit. The backfill goes first, since the live lane may have later versions. */
+    void closeUnit(Message.Cut cut, SortedMap<String, Long> tags) {
         unit = new ArrayList<>(unit);
-        List<Segment> backfill = List.of();
         if (cut.backfillLane() != LIVE) {
             ReceiveLane lane = get(cut.backfillLane(), "CUT");
-            InterruptedBackfill whole = lane.close(own.keysOf(lane.queries()), cut, filter);
-            closed = Stream.concat(closed.stream(), Stream.of(whole)).toList();
-            byNumber.remove(cut.backfillLane());
-            backfill = whole.staged();
+            InterruptedBackfill backfill = lane.complete(queries.keysOf(lane.queries()), cut, tags);
+            unitBackfills =
+                    Stream.concat(unitBackfills.stream(), Stream.of(backfill)).toList();
+            open.remove(cut.backfillLane());
+            unit.addAll(backfill.segments());
         }
-        unit.addAll(backfill);
-        unit.addAll(get(LIVE, "CUT").staging().take());
-        return backfill;
+        unit.addAll(get(LIVE, "CUT").staging().takeAll());
     }
 
-    /** What could not be shown early waits for the CUT of its lane, which may have come meanwhile. */
-    void takeBack(ReceiveLane lane, List<Segment> segments) {
-        if (all().contains(lane)) {
-            lane.staging().adopt(segments);
-        } else {
-            unit.addAll(0, segments);
-            if (!closed.isEmpty()) {
-                closed.getLast().staged().addAll(0, segments);
-            }
-        }
-    }
-
-    /** These documents of the unit come again: what is here of them does not count. */
-    void refuse(List<Message.Wanted> documents) {
-        SortedSet<DocumentKey> keys = new TreeSet<>();
-        documents.forEach(wanted -> keys.add(wanted.key()));
-        unit.forEach(segment -> segment.refuse(keys));
-        closed.forEach(download -> download.needed().addAll(documents));
-    }
-
-    /** What CUTs have closed and is not applied, in the order in which it is to be applied. */
     List<Segment> unit() {
         return List.copyOf(unit);
     }
 
-    /** The unit was applied, or is of no use. */
-    void discardUnit(Scratch scratch) {
-        unit.forEach(segment -> segment.discard(scratch));
+    boolean isUnitFlushed() {
+        return Segment.areFlushed(unit);
+    }
+
+    /** Takes back a progressive batch that could not be committed. It goes into the unit if the CUT of its lane has arrived meanwhile. */
+    void restage(ReceiveLane lane, List<Segment> batch) {
+        if (backfills().contains(lane)) {
+            lane.restage(batch);
+        } else {
+            unit.addAll(0, batch);
+            if (!unitBackfills.isEmpty()) {
+                unitBackfills.getLast().segments().addAll(0, batch);
+            }
+        }
+    }
+
+    /** Drops the unit's entries of the documents that a NEED requests again. */
+    void dropFromUnit(List<Message.Wanted> needed) {
+        SortedSet<DocumentKey> keys = new TreeSet<>();
+        needed.forEach(wanted -> keys.add(wanted.key()));
+        unit.forEach(segment -> segment.drop(keys));
+        unitBackfills.forEach(backfill -> backfill.needed().addAll(needed));
+    }
+
+    /** Frees the unit, after it was applied or the session has ended. */
+    void discardUnit() {
+        unit.forEach(Segment::discard);
         unit = List.of();
-        closed = List.of();
+        unitBackfills = List.of();
+    }
+
+    // ---- the end of the session
+
+    /** No backfill received so far can be resumed: staged changes were lost, or documents that the sender believes we hold were evicted. */
+    void forbidResume() {
+        backfills().forEach(ReceiveLane::forbidResume);
+        unitBackfills = List.of();
     }
 
     /**
-     * The session is over: what another one can go on with.
+     * Takes out the backfills that another session can resume: those on open lanes, and those in a unit that is not committed.
      *
-     * @param isApplying whether something is being applied, and nobody knows yet whether it fits
+     * @param isWriting whether the writer has the unit or a progressive batch. Its outcome is unknown, so neither the unit's backfills nor a
+     *     progressive one are kept.
      */
-    List<InterruptedBackfill> leave(boolean isApplying) {
-        List<InterruptedBackfill> left = new ArrayList<>();
+    List<InterruptedBackfill> interruptBackfills(boolean isWriting) {
+        List<InterruptedBackfill> interrupted = new ArrayList<>();
         for (ReceiveLane lane : backfills()) {
-            InterruptedBackfill download =
-                    isApplying && lane.showsEarly() ? null : lane.leave(own.keysOf(lane.queries()));
-            if (download != null) {
-                left.add(download);
+            InterruptedBackfill backfill =
+                    isWriting && lane.isProgressive() ? null : lane.interrupt(queries.keysOf(lane.queries()));
+            if (backfill != null) {
+                interrupted.add(backfill);
             }
         }
-        for (InterruptedBackfill whole : closed) {
-            if (!isApplying && !whole.queries().isEmpty()) {
-                unit.removeAll(whole.staged());
-                left.add(whole);
+        for (InterruptedBackfill backfill : unitBackfills) {
+            if (!isWriting && !backfill.queries().isEmpty()) {
+                unit.removeAll(backfill.segments());
+                interrupted.add(backfill);
             }
         }
-        return left;
+        return interrupted;
     }
 
-    /** Everything, none of which changes any more. */
-    List<Segment> seal() {
-        List<Segment> all = new ArrayList<>(unit);
-        all().forEach(lane -> all.addAll(lane.staging().seal()));
-        return all;
+    /** Frees what is still staged on the lanes. */
+    void discardStaged() {
+        open.from(LIVE).forEach(lane -> lane.staging().discard());
+    }
+
+    @Override
+    public String toString() {
+        return open.from(LIVE).toString();
     }
 }

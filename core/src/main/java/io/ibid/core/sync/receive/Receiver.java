@@ -1,261 +1,251 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
-import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
-import io.ibid.core.sync.shared.CreditWindow;
-import io.ibid.core.sync.shared.PartialBackfill;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SessionKey;
-import io.ibid.core.sync.shared.StagingRoom;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a session, seen from the end that wants the changes. It says what it wants and where it stands, stages what comes,
- * and at each CUT applies all of it in one commit, together with the token that says where it stands now. So readers see either nothing of
- * a unit or all of it, and after any failure the token is exactly what the data is.
+ * The receiving direction of one session. It sends our subscriptions and our resume token, stages the changes that arrive, and at each CUT
+ * applies them in one commit together with the new token. So readers see all of a unit or none of it, and after any failure the token
+ * matches the data. Loop only.
  */
 public final class Receiver {
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
-    private final StagingRoom room;
-    private final ReceiveLanes lanes;
-    private final LocalSubscriptions queries;
-    private final EvictionReporter forgetting = new EvictionReporter();
-    private final TokenTracker tokens;
-    private final IncomingSetAside setAside;
 
-    private boolean resuming;
-    private boolean resumed;
-    private boolean holdsBack;
-    private boolean beganWithoutToken;
-    private boolean closed;
-    private final UnitApplier application;
-    private final FlowControl granting;
-    private final ProgressiveApplier early;
-    private final ResumableBackfills offered;
-    private final HeldReply held;
-    private final ReceiveReconciliation reconciliation;
-    private final AntiEntropy comparison;
+    private enum Phase implements CheckedPhase<Phase> {
+        NEW,
+        /** A scan looks for the evictions since the resume token, which RESUME must name. */
+        READING_EVICTIONS,
+        /** SUBS and RESUME are sent. The sender may still reject the token with RESET. */
+        AWAITING_RESUME_OK,
+        /** The live lane is open. */
+        STREAMING,
+        CLOSED;
 
-    public Receiver(SyncHost host, SessionContext session, RemotePeer partner, SessionKey key) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
-        this.queries = new LocalSubscriptions(host.config().isServer());
-        this.tokens = new TokenTracker(host, partner);
-        this.setAside = new IncomingSetAside(host, session, partner);
-        this.room = host.scratch().newRoom();
-        this.lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::lane);
-        this.application =
-                new UnitApplier(host, session, partner, lanes, queries, forgetting, tokens, setAside, this::applied);
-        this.granting = new FlowControl(host, session, partner, lanes, application);
-        this.offered = new ResumableBackfills(host.downloads().broken(), queries);
-        Barrier stocktaking = new Barrier(host, session, partner.storeId());
-        this.reconciliation = new ReceiveReconciliation(host, session, queries, key, stocktaking);
-        this.held = new HeldReply(host, session, lanes, queries, key, stocktaking);
-        this.early = new ProgressiveApplier(host, partner, lanes, queries, tokens, application, held);
-        this.comparison = new AntiEntropy(host, queries, tokens, reconciliation);
-    }
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case NEW -> next == READING_EVICTIONS || next == CLOSED;
+                case READING_EVICTIONS -> next == AWAITING_RESUME_OK || next == CLOSED;
+                case AWAITING_RESUME_OK -> next == STREAMING || next == CLOSED;
+                case STREAMING -> next == CLOSED;
+                case CLOSED -> false;
+            };
+        }
 
-    private ReceiveLane lane(CreditWindow credit) {
-        return new ReceiveLane(
-                new Staging(host.scratch(), room, credit, () -> session.event(this::settled), this::scratchFailed),
-                credit);
-    }
-
-    // ---- beginning
-
-    /** Reads the token and what was evicted since, then says where we stand. */
-    public void start() {
-        resuming = true;
-        host.downloads().met(partner.storeId(), session);
-        Published published = host.published();
-        ResumeToken found = tokens.load(published);
-        beganWithoutToken = found == null || found.commit() == 0;
-        readEvictions(published, found == null ? Long.MAX_VALUE : found.asOf(), this::resume);
-    }
-
-    /** The partner goes on with a download of ours. We may have evicted what it holds of that, and without a token RESUME says nothing of it. */
-    public void partnerCarriesOn() {
-        if (beganWithoutToken) {
-            readEvictions(host.published(), 0, evicted -> {
-                forgetting.add(nameable(evicted), 1);
-                forget();
-            });
+        boolean isAfterResume() {
+            return this == AWAITING_RESUME_OK || this == STREAMING;
         }
     }
 
-    /** Off the loop, since it is a scan. Closes the snapshot. */
-    private void readEvictions(Published published, long after, Consumer<List<DocumentKey>> then) {
-        long head = published.commitId();
-        List<DocumentKey> evicted = new ArrayList<>();
-        Runnable scan = () -> evicted.addAll(
-                after < head
-                        ? published.evictedAfter(after, SyncThreshold.RESUME_EVICTIONS.intValue() + 1)
-                        : List.of());
-        host.env().offload().run(scan, failure -> {
-            published.close();
-            session.event(() -> {
-                if (failure != null) {
-                    session.fail(FaultCode.BUSY, "the store cannot be read: " + failure.getMessage());
-                } else if (!closed) {
-                    tokens.evicted(evicted.isEmpty() ? 0 : head);
+    private final ReceiveContext context;
+    private final LocalSubscriptions queries;
+    private final TokenTracker tokens;
+    private final EvictionReporter evictions;
+    private final IncomingSetAside setAside;
+    private final StagingStorage.Allowance memory;
+    private final ReceiveLanes lanes;
+    private final BackfillOffers offers;
+    private final UnitWriter writer;
+    private final UnitApplier unit;
+    private final ProgressiveApplier progressive;
+    private final FlowControl flowControl;
+    private final HeldResponder held;
+    private final ReceiveReconciliation reconciliation;
+    private final AntiEntropy antiEntropy;
+
+    private Phase phase = Phase.NEW;
+    private boolean startedWithoutToken;
+
+    /** Whether new subscriptions wait for the next unit; see {@link #onSubscriptionsChanged}. */
+    private boolean defersNewQueries;
+
+    public Receiver(
+            SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, SessionKey key) {
+        context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
+        queries = new LocalSubscriptions(host.config().isServer());
+        tokens = new TokenTracker(context);
+        evictions = new EvictionReporter(context);
+        setAside = new IncomingSetAside(context);
+        memory = registry.staging().newAllowance();
+        lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::newStaging);
+        offers = new BackfillOffers(queries);
+        writer = new UnitWriter(context, evictions, setAside);
+        unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
+        held = new HeldResponder(context, lanes, queries, key);
+        progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
+        flowControl = new FlowControl(context, lanes, unit);
+        reconciliation = new ReceiveReconciliation(context, queries, key);
+        antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
+    }
+
+    private Staging newStaging(CreditWindow credit) {
+        return new Staging(memory, credit, () -> context.session().event(this::onFlushed), this::onScratchFailure);
+    }
+
+    // ---- resuming
+
+    /** Loads the resume token and the evictions since then, and sends SUBS and RESUME. */
+    public void start() {
+        phase = phase.transitionTo(Phase.READING_EVICTIONS, this);
+        context.registry().sessionStarted(context.sender(), context.session());
+        Published snapshot = context.host().published();
+        ResumeToken token = tokens.load(snapshot);
+        startedWithoutToken = !tokens.hasPosition();
+        readEvictions(snapshot, token == null ? Long.MAX_VALUE : token.asOf(), this::resume);
+    }
+
+    /**
+     * The remote peer offers to resume a backfill from us. We may have evicted documents that it has staged, and without a token our RESUME
+     * names no evictions, so they follow in FORGET.
+     */
+    public void onRemoteBackfillOffer() {
+        if (startedWithoutToken) {
+            readEvictions(context.host().published(), 0, evicted -> sendForget(evictions.revealable(evicted), 1));
+        }
+    }
+
+    /** Reads the documents evicted after a commit of ours, at most one more than RESUME may name. Closes the snapshot. */
+    private void readEvictions(Published snapshot, long after, Consumer<List<DocumentKey>> then) {
+        long head = snapshot.commitId();
+        int limit = SyncThreshold.RESUME_EVICTIONS.intValue() + 1;
+        context.<List<DocumentKey>>scan(
+                snapshot, () -> after < head ? snapshot.evictedAfter(after, limit) : List.of(), evicted -> {
+                    tokens.noteEviction(evicted.isEmpty() ? 0 : head);
                     then.accept(evicted);
-                }
-            });
-        });
+                });
     }
 
     private void resume(List<DocumentKey> evicted) {
-        resuming = false;
-        resumed = true;
-        SortedSet<QueryKey> wanted = queries.keys(host.wantedOf(partner));
-        tokens.wanted(wanted);
+        phase = phase.transitionTo(Phase.AWAITING_RESUME_OK, this);
+        SortedSet<QueryKey> wanted = queries.keys(context.wanted());
+        tokens.restrictTo(wanted);
         if (SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
-            tokens.voided();
-            reconciliation.offerSurplus(List.of());
+            tokens.invalidate(List.of());
+            reconciliation.offerSurplusOf(List.of());
         }
-        early.applied();
-        ResumeToken from = tokens.current();
-        queries.update(host.wantedOf(partner), from).forEach(session::send);
-        offered.collect(
-                host.downloads().broken().take(partner.storeId()),
-                from == null ? Collections.emptySortedSet() : from.complete(),
-                from == null ? null : from.partial(),
-                some -> evicted.isEmpty() && (some.containsAll(wanted) || !tokens.isBehindOthers(wanted)));
-        setAside.resume();
-        List<Message.Unfinished> unfinished = offered.named(host.ablation().has(Ablation.Switch.NEEDLOST));
-        if (from == null || from.commit() == 0) {
-            session.send(
-                    new Message.Resume(partner.storeId(), 0, 0, List.of(), Message.NO_TAGS, List.of(), unfinished));
-        } else {
-            List<DocumentKey> forgotten = host.ablation().has(Ablation.Switch.NOFORGET) ? List.of() : nameable(evicted);
-            int fit = EvictionReporter.fitting(forgotten);
+        progressive.onTokenChanged();
+        ResumeToken token = tokens.current();
+        queries.update(context.wanted(), token).forEach(context.session()::send);
+        // Backfills end in any order, so queries that must complete together can only resume together.
+        offers.select(
+                context.registry().interrupted().take(context.sender()),
+                token,
+                backfill ->
+                        evicted.isEmpty() && (backfill.containsAll(wanted) || !tokens.isBehindOtherSenders(wanted)));
+        setAside.start();
+        sendResume(token, evicted);
+        antiEntropy.schedule();
+        if (setAside.takeUnreported()) {
+            antiEntropy.scheduleNow();
+        }
+        context.host().changed();
+    }
+
+    private void sendResume(@Nullable ResumeToken token, List<DocumentKey> evicted) {
+        SessionContext session = context.session();
+        if (token == null || token.commit() == 0) {
             session.send(new Message.Resume(
-                    partner.storeId(),
-                    from.commit(),
-                    from.chain(),
-                    queries.idsOf(from.complete()),
-                    from.tags(),
-                    forgotten.subList(0, fit),
-                    unfinished));
-            forgetting.add(forgotten.subList(fit, forgotten.size()), from.asOf() + 1);
+                    context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume()));
+        } else {
+            List<DocumentKey> named = evictions.revealable(evicted);
+            int fitting = ListBudget.countFitting(named);
+            session.send(new Message.Resume(
+                    context.sender(),
+                    token.commit(),
+                    token.chain(),
+                    queries.idsOf(token.complete()),
+                    token.tags(),
+                    named.subList(0, fitting),
+                    offers.forResume()));
+            evictions.add(named.subList(fitting, named.size()), token.asOf() + 1);
         }
-        forget();
-        comparison.plan();
-        if (setAside.beginsReports()) {
-            comparison.hasten();
-        }
-        host.changed();
+        evictions.flush();
     }
 
-    /** A token at commit 0 is not sent in RESUME, so the sender starts its queries from nothing. */
-    private List<Long> complete() {
-        ResumeToken now = tokens.current();
-        return now == null || now.commit() == 0 ? List.of() : queries.idsOf(now.complete());
+    /** The ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its queries from nothing. */
+    private List<Long> completeQueries() {
+        ResumeToken token = tokens.current();
+        return token == null || token.commit() == 0 ? List.of() : queries.idsOf(token.complete());
     }
 
-    /** The set of subscriptions has changed. */
-    public void wantedChanged() {
-        if (resumed) {
-            List<SubscriptionQuery> wanted = host.wantedOf(partner);
-            tokens.wanted(queries.keys(wanted));
-            List<SubscriptionQuery> asked = queries.askedOf(wanted);
-            // On a lane of its own a new query could overtake what it depends on in a complete one.
-            holdsBack = (!lanes.isOpen() || lanes.isDownloading()) && tokens.isBehindOthers(queries.keys(asked));
-            List<Message.Subs> revisions = queries.update(holdsBack ? asked : wanted, tokens.current());
-            if (!revisions.isEmpty()) {
-                revisions.forEach(session::send);
-                reconciliation.revised();
-                lanes.revised();
-                host.changed();
-            }
-        }
-    }
-
-    // ---- what the partner says
-
-    public void on(Message.ResumeOk ok) {
-        if (!resumed || (ok.lane() > 0 && !lanes.isOpen()) || ok.revision() > queries.revision()) {
-            throw new ProtocolException("RESUME_OK of lane " + ok.lane() + " and revision " + ok.revision());
-        }
-        ReceiveLane lane = lanes.open(ok);
-        if (!Collections.disjoint(ok.returning(), complete())) {
-            lane.mustBeginAgain(); // it brings only a part of what these queries select; the rest is live
-        }
-        InterruptedBackfill earlier = offered.taken(ok);
-        if (earlier != null) {
-            lane.carryOn(earlier);
-        }
-        early.opened(lane, ok);
-        reconciliation.open(ok);
-    }
+    // ---- messages of the sender
 
     public void on(Message.Reset reset) {
-        if (!resumed || lanes.isOpen()) {
-            throw new ProtocolException("RESET when no token was offered");
+        if (phase != Phase.AWAITING_RESUME_OK) {
+            throw new ProtocolException("RESET is only legal between RESUME and RESUME_OK");
         }
-        if (reset.collections().isEmpty()) {
-            tokens.voided();
-        } else {
-            tokens.voided(reset.collections());
-        }
+        tokens.invalidate(reset.collections());
         if (reset.reason() != Message.Reset.Reason.FILTER) {
-            reconciliation.offerSurplus(reset.collections());
+            reconciliation.offerSurplusOf(reset.collections());
         }
-        host.changed();
+        context.host().changed();
+    }
+
+    public void on(Message.ResumeOk ok) {
+        if (ok.revision() > queries.revision()) {
+            throw new ProtocolException("RESUME_OK names revision " + ok.revision() + " of SUBS, which was not sent");
+        }
+        if (phase == Phase.AWAITING_RESUME_OK && ok.lane() == ReceiveLanes.LIVE) {
+            phase = phase.transitionTo(Phase.STREAMING, this);
+        } else if (phase != Phase.STREAMING) {
+            throw new ProtocolException("RESUME_OK of lane " + ok.lane() + " out of order");
+        }
+        ReceiveLane lane = lanes.open(ok, progressive.isAllowedFor(ok));
+        if (!Collections.disjoint(ok.returning(), completeQueries())) {
+            // The lane carries only a part of what these queries select; the rest is live.
+            lane.forbidResume();
+        }
+        InterruptedBackfill accepted = offers.takeAccepted(ok);
+        if (accepted != null) {
+            lane.resume(accepted);
+        }
+        reconciliation.enqueue(ok);
     }
 
     public void on(Message.Chunk chunk) {
         ReceiveLane lane = lanes.get(chunk.lane(), "CHUNK");
-        tokens.filtered(chunk.tags());
-        lane.take(host.ablation().has(Ablation.Switch.LAZYLOST) ? withoutDigests(chunk) : chunk, tokens.tags());
-        early.look();
-        granting.look();
+        tokens.updateTags(chunk.tags());
+        lane.stage(chunk, tokens.tags());
+        progressive.applyNextBatch();
+        flowControl.grantCredit();
     }
 
-    /** What the design does not do: takes word of a change for the change. */
-    private static Message.Chunk withoutDigests(Message.Chunk chunk) {
-        List<Message.Entry> entries = chunk.entries().stream()
-                .filter(entry -> !entry.delta().isDigest())
-                .toList();
-        return new Message.Chunk(
-                chunk.lane(), chunk.sequence(), chunk.readAt(), chunk.tags(), chunk.length(), entries, chunk.reached());
-    }
-
-    /** @param arrivedUpTo our own commit up to which the partner had all that we sent it when it said this */
+    /** @param arrivedUpTo our commit up to which the remote peer had received our changes when it sent the CUT */
     public void on(Message.Cut cut, long arrivedUpTo) {
         if (cut.revision() > queries.revision()) {
-            throw new ProtocolException("CUT of revision " + cut.revision());
+            throw new ProtocolException("CUT names revision " + cut.revision() + " of SUBS, which was not sent");
         }
-        if (held.isOpen()) {
+        if (held.isBusy()) {
             throw new ProtocolException("CUT while HELD is unanswered");
         }
-        for (int number : new int[] {0, cut.backfillLane()}) {
-            if (reconciliation.isOpen(lanes.get(number, "CUT").queries())) {
-                throw new ProtocolException("CUT of lane " + number + " while RECON is under way");
-            }
+        requireReconciled(ReceiveLanes.LIVE);
+        requireReconciled(cut.backfillLane());
+        tokens.noteArrived(arrivedUpTo);
+        unit.on(cut);
+    }
+
+    private void requireReconciled(int lane) {
+        if (reconciliation.blocksCutOf(lanes.get(lane, "CUT").queries())) {
+            throw new ProtocolException("CUT of lane " + lane + " before its queries were reconciled");
         }
-        tokens.arrived(arrivedUpTo);
-        application.on(cut);
     }
 
     public void on(Message.SetAside notice) {
@@ -266,175 +256,179 @@ public final class Receiver {
         reconciliation.on(step);
     }
 
-    public void on(Message.Held question) {
-        if (!lanes.isOpen() || application.isBusy()) {
+    public void on(Message.Held request) {
+        if (phase != Phase.STREAMING || unit.hasPendingCut()) {
             throw new ProtocolException("HELD before RESUME_OK or before the CUT was answered");
         }
-        held.on(question);
+        held.on(request);
     }
 
-    /** Every few seconds: begins what is due. */
-    public void look() {
-        if (lanes.isOpen()) {
-            retryRefused();
+    // ---- local events
+
+    /** Our subscriptions have changed: sends the difference in SUBS. */
+    public void onSubscriptionsChanged() {
+        if (!phase.isAfterResume()) {
+            return;
         }
-        if (lanes.isOpen() && !application.isBusy() && lanes.liveBytes() == 0) {
-            comparison.startIfDue(this::complete);
+        List<SubscriptionQuery> wanted = context.wanted();
+        tokens.restrictTo(queries.keys(wanted));
+        List<SubscriptionQuery> alreadySent = queries.alreadySent(wanted);
+        // On a lane of its own, a new query could overtake what it depends on in a query that another sender has
+        // completed.
+        defersNewQueries = (phase != Phase.STREAMING || lanes.hasBackfill())
+                && tokens.isBehindOtherSenders(queries.keys(alreadySent));
+        List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());
+        if (!revisions.isEmpty()) {
+            revisions.forEach(context.session()::send);
+            reconciliation.dropCancelled();
+            lanes.abandonUnwanted();
+            context.host().changed();
         }
     }
 
-    /** Asks again for refused documents that may be acceptable now. FORGET makes a sender of any version send them whole. */
+    /** Called every few seconds: starts the retries and the anti-entropy round that are due. */
+    public void onTick() {
+        if (phase != Phase.STREAMING) {
+            return;
+        }
+        retryRefused();
+        if (!unit.hasPendingCut() && lanes.liveBytes() == 0) {
+            antiEntropy.startIfDue(this::completeQueries);
+        }
+    }
+
+    /** Requests refused documents that may be acceptable now. FORGET makes a sender of any version send them whole. */
     private void retryRefused() {
         List<DocumentKey> due = setAside.takeDue();
-        if (due.isEmpty()) {
-            return;
-        }
-        try (Published published = host.published()) {
-            forgetting.add(due, published.commitId() + 1);
-        }
-        forget();
-        if (setAside.takeUnlisted()) {
-            comparison.hasten();
-        }
-    }
-
-    /** Something was put away: a CUT that waited for it can be applied, and there is room for more. */
-    private void settled() {
-        if (!closed) {
-            granting.look();
-            application.settled();
-            early.look();
-            held.settled();
-        }
-    }
-
-    // ---- what happens here
-
-    /** A commit was published: evicted documents must be forgotten by the supplier too. */
-    public void onCommit(Commit commit) {
-        if (commit.origin() != null) {
-            application.broughtElsewhere();
-        }
-        if (!commit.evicts() || !(resuming || resumed)) {
-            return;
-        }
-        List<DocumentKey> evicted = new ArrayList<>();
-        for (Touch touch : commit.touched()) {
-            if (touch.evicted()) {
-                evicted.add(touch.key());
-                if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
-                    break;
-                }
+        if (!due.isEmpty()) {
+            sendForget(due, context.head() + 1);
+            if (setAside.takeUnlisted()) {
+                antiEntropy.scheduleNow();
             }
         }
-        if (!evicted.isEmpty()) {
-            lanes.mustBeginAgain();
-            reportEvicted(evicted, commit.id());
-        }
     }
 
-    /**
-     * Tells the sender that these documents are not here. Too many to keep in memory end the session instead: the resume token is older than
-     * the evictions, so the next session names them or compares what both sides have.
-     */
-    private void reportEvicted(List<DocumentKey> evicted, long commit) {
-        tokens.evicted(commit);
-        if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(forgetting.unconfirmed() + evicted.size())) {
-            session.fail(
-                    FaultCode.BUSY,
-                    "reconnecting to compare: more than " + SyncThreshold.UNCONFIRMED_EVICTIONS.value()
-                            + " documents were evicted");
+    /** A write to the scratch storage has finished: there is room for more credit, and whatever waited for the write continues. */
+    private void onFlushed() {
+        flowControl.grantCredit();
+        unit.commitIfReady();
+        progressive.applyNextBatch();
+        held.scanIfReady();
+    }
+
+    private void onScratchFailure(Throwable failure) {
+        ReceiverRegistry registry = context.registry();
+        if (phase == Phase.CLOSED) {
+            // The backfills that this session has left behind lack the entries of the failed write.
+            registry.interrupted().discardAll();
         } else {
-            forgetting.add(nameable(evicted), commit);
-            forget();
+            lanes.forbidResume();
+            context.session()
+                    .fail(
+                            FaultCode.BUSY,
+                            "the scratch storage cannot be written: " + failure.getMessage(),
+                            registry.storageBackoff().nextDelayMs());
         }
     }
 
-    /** Reports earlier evictions again, of those collections that we subscribe to. */
+    private void onUnitAcknowledged() {
+        if (defersNewQueries) {
+            onSubscriptionsChanged();
+        }
+        flowControl.onUnitAcknowledged();
+        progressive.onTokenChanged();
+    }
+
+    /** A commit was published. It may bring what our unit waits for, or evict documents that the sender believes we hold. */
+    public void onCommit(Commit commit) {
+        if (commit.origin() != null) {
+            unit.onRemoteCommit();
+        }
+        if (commit.evicts() && phase != Phase.CLOSED) {
+            List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
+            if (!evicted.isEmpty()) {
+                lanes.forbidResume();
+                reportEvicted(evicted, commit.id());
+            }
+        }
+    }
+
+    /** Reports earlier evictions again, for the collections to which we subscribe. */
     public void reportEvicted(List<DocumentKey> documents) {
         List<DocumentKey> subscribed = documents.stream()
                 .filter(key -> !queries.on(key.collection()).isEmpty())
                 .toList();
         if (!subscribed.isEmpty()) {
-            try (Published now = host.published()) {
-                reportEvicted(subscribed, now.commitId());
-            }
+            reportEvicted(subscribed, context.head());
         }
     }
 
-    /** Who may neither read nor write a document must not learn its id. */
-    private List<DocumentKey> nameable(List<DocumentKey> documents) {
-        return documents.stream()
-                .filter(key ->
-                        host.access().mayRead(partner, key) || host.access().mayWrite(partner, key))
-                .toList();
-    }
-
-    private void forget() {
-        if (resumed && !host.ablation().has(Ablation.Switch.NOFORGET)) {
-            for (Message.Forget message = forgetting.next(); message != null; message = forgetting.next()) {
-                session.send(message);
-            }
-        }
-    }
-
-    private void scratchFailed(Throwable failure) {
-        if (closed) {
-            host.downloads().broken().discardAll(); // what this session has left has a hole
+    /**
+     * Too many evictions to keep in memory end the session instead. The resume token is older than the evictions, so the next session names
+     * them in RESUME or reconciles.
+     */
+    private void reportEvicted(List<DocumentKey> evicted, long commit) {
+        tokens.noteEviction(commit);
+        if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evictions.unconfirmedCount() + evicted.size())) {
+            context.session()
+                    .fail(
+                            FaultCode.BUSY,
+                            "reconnecting to compare: more than " + SyncThreshold.UNCONFIRMED_EVICTIONS.value()
+                                    + " documents were evicted");
         } else {
-            lanes.mustBeginAgain();
-            session.event(() -> session.fail(
-                    FaultCode.BUSY,
-                    "the scratch storage cannot be written: " + failure.getMessage(),
-                    host.downloads().setback().nextWaitMs()));
+            sendForget(evictions.revealable(evicted), commit);
         }
     }
 
-    /** Idempotent: a session ends, and then its link. */
+    /** FORGET must not precede RESUME, which flushes what was queued before it. */
+    private void sendForget(List<DocumentKey> documents, long commit) {
+        evictions.add(documents, commit);
+        if (phase.isAfterResume()) {
+            evictions.flush();
+        }
+    }
+
+    /** Ends this direction, and leaves the unfinished backfills to the next session with the same sender. Idempotent. */
     public void close() {
-        if (closed) {
+        if (phase == Phase.CLOSED) {
             return;
         }
-        closed = true;
-        tokens.close();
-        held.close();
-        reconciliation.close();
-        granting.close();
-        List<PartialBackfill> unfinished = new ArrayList<>(lanes.leave(application.isApplying()));
-        unfinished.addAll(offered.unanswered());
-        host.downloads().left(partner.storeId(), session, unfinished);
-        application.close();
-        lanes.all().forEach(lane -> lane.staging().close());
+        phase = phase.transitionTo(Phase.CLOSED, this);
+        flowControl.close();
+        List<InterruptedBackfill> interrupted = lanes.interruptBackfills(writer.isBusy());
+        interrupted.addAll(offers.unanswered());
+        context.registry().sessionEnded(context.sender(), context.session(), interrupted);
+        unit.close();
+        lanes.discardStaged();
     }
 
-    private void applied() {
-        if (holdsBack) {
-            wantedChanged();
-        }
-        granting.applied();
-        early.applied();
-    }
+    // ---- status
 
-    // ---- for the status rows
-
-    /** The supplier's commit up to which the query is complete, or a negative number. */
+    /** The sender's commit up to which the query is complete, or a negative number. */
     public long completeUpTo(SubscriptionQuery query) {
-        ResumeToken now = tokens.current();
-        return now != null && now.complete().contains(QueryKey.of(query)) ? now.commit() : -1;
+        ResumeToken token = tokens.current();
+        return token != null && token.complete().contains(QueryKey.of(query)) ? token.commit() : -1;
     }
 
-    /** Documents that the partner brought after something that depends on them, in this session. */
+    /** How many documents arrived in this session after a change that depends on them. */
     public long causalGaps() {
-        return application.causalGaps();
+        return writer.causalGaps();
     }
 
-    /** What was not taken of what the partner has sent in this session. */
+    /** The changes that we have refused in this session. */
     public Refusals refusals() {
-        return application.refusals();
+        return setAside.refusals();
     }
 
-    /** Milliseconds since 1970 when the last unit with content was applied in this session; 0 for never. */
+    /** The wall time at which this session last committed changes; 0 for never. */
     public long lastContentWallMs() {
-        return application.lastContentWallMs();
+        return writer.lastCommitWallMs();
+    }
+
+    /** For example {@code receiver STREAMING revision=1 token=17 unit=COMMITTING cut=41 push=EAGER lanes=[lane 0 STAGING …] …}. */
+    @Override
+    public String toString() {
+        return "receiver " + phase + " revision=" + queries.revision() + " " + tokens + " " + unit + " lanes=" + lanes
+                + " " + held + " " + reconciliation;
     }
 }

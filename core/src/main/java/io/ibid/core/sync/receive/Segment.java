@@ -5,11 +5,8 @@ import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.storage.Storage;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.shared.Scratch;
-import io.ibid.core.sync.shared.StagingRoom;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
@@ -25,178 +22,166 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came between two CUTs: the first part in memory, the rest in scratch. Filled on the loop; once sealed nothing changes it, so the
- * holder of the writer turn may walk it while the loop stages what comes next.
+ * Consecutive entries of one lane: the first ones in memory, the rest spilled to the scratch storage. The loop fills a segment and seals it.
+ * After that no entry is added, so other threads may scan it while the loop stages what follows.
  */
 final class Segment {
     private static final byte TABLE = 'G';
 
-    private final long area;
-    private final StagingRoom room;
-    private final List<Kept> kept = new ArrayList<>();
+    private final StagingStorage.Allowance memory;
+    private final StagingStorage storage;
+
+    /** The prefix of its keys in the scratch storage. */
+    private final long id;
+
+    private final List<Entry> inMemory = new ArrayList<>();
+    private long inMemoryBytes;
+    private long spilledCount;
     private long bytes;
-    private long keptBytes;
-    private long spilled;
-    private long readAt;
-    private Message.@Nullable Milestone reached;
-    private @Nullable BooleanSupplier written;
-    /** Documents that come again: their entries here do not count. Replaced as a whole. */
-    private volatile SortedSet<DocumentKey> refused = Collections.emptySortedSet();
+
+    /** Null while entries may be added. */
+    private @Nullable Seal seal;
+
+    /** Documents that a NEED has requested again; scans skip their entries. Replaced as a whole. */
+    private volatile SortedSet<DocumentKey> dropped = Collections.emptySortedSet();
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Kept(DocumentKey key, byte[] delta) {}
+    private record Entry(DocumentKey key, byte[] delta) {}
 
-    /**
-     * @param area a number of its own, under which its part in scratch stands
-     */
-    Segment(long area, StagingRoom room) {
-        this.area = area;
-        this.room = room;
+    private record Seal(long readAt, Message.@Nullable Milestone checkpoint, BooleanSupplier isFlushed) {}
+
+    Segment(StagingStorage.Allowance memory) {
+        this.memory = memory;
+        this.storage = memory.storage();
+        this.id = storage.newSegmentId();
+    }
+
+    /** Whether all segments are sealed, and their writes to the scratch storage have finished. */
+    static boolean areFlushed(List<Segment> segments) {
+        return segments.stream().allMatch(segment -> segment.seal != null && segment.seal.isFlushed.getAsBoolean());
     }
 
     long bytes() {
         return bytes;
     }
 
-    /**
-     * Nothing is added any more.
-     *
-     * @param at the supplier's commit at which it was read
-     * @param far how far the supplier was with it; null when that was not said
-     * @param hasGotThere whether its part in scratch has been written
-     */
-    void seal(long at, Message.@Nullable Milestone far, BooleanSupplier hasGotThere) {
-        readAt = at;
-        reached = far;
-        written = hasGotThere;
-    }
-
-    long readAt() {
-        return readAt;
-    }
-
-    /** How far the supplier was with it and all before it. */
-    Message.@Nullable Milestone reached() {
-        return reached;
-    }
-
-    void refuse(SortedSet<DocumentKey> documents) {
-        SortedSet<DocumentKey> all = new TreeSet<>(refused);
-        all.addAll(documents);
-        refused = Collections.unmodifiableSortedSet(all);
-    }
-
-    /** Sealed, and all of it is where it stays. */
-    boolean isSettled() {
-        return written != null && written.getAsBoolean();
-    }
-
-    /** Keeps the entry in memory, if there is room and it does not come behind entries in scratch. */
-    boolean keep(DocumentKey key, byte[] delta) {
-        requireOpen();
-        if (spilled > 0 || !room.take(delta.length)) {
+    /** Fails if the session's memory is used up, or if an earlier entry was spilled. */
+    boolean tryAddInMemory(DocumentKey key, byte[] delta) {
+        if (spilledCount > 0 || !memory.tryReserve(delta.length)) {
             return false;
         }
-        kept.add(new Kept(key, delta));
-        bytes += delta.length;
-        keptBytes += delta.length;
+        count(delta);
+        inMemory.add(new Entry(key, delta));
+        inMemoryBytes += delta.length;
         return true;
     }
 
-    /** The key and value under which the entry must be put to scratch. */
-    KeyValue spill(DocumentKey key, byte[] delta) {
-        requireOpen();
-        byte[] place = place(spilled);
-        spilled++;
-        bytes += delta.length;
+    /** Adds the entry to a batch, which the caller writes to the scratch storage. */
+    void spill(DocumentKey key, byte[] delta, Batch batch) {
+        count(delta);
         ByteWriter value = new ByteWriter(delta.length + 64);
         value.text(key.collection()).blob(key.id().bytes()).bytes(delta);
-        return new KeyValue(place, value.toByteArray());
+        batch.put(scratchKey(spilledCount++), value.toByteArray());
     }
 
-    @SuppressWarnings("ArrayRecordComponent")
-    record KeyValue(byte[] key, byte[] value) {}
-
-    byte[] place(long number) {
-        return new ByteWriter(17).u8(TABLE).fixed64(area).fixed64(number).toByteArray();
+    private void count(byte[] delta) {
+        if (seal != null) {
+            throw new AssertionError("an entry was added to the sealed segment " + id);
+        }
+        bytes += delta.length;
+        storage.quota().add(delta.length);
     }
 
-    /** Nobody needs it any more. */
-    void discard(Scratch scratch) {
-        room.giveBack(keptBytes);
-        scratch.quota().giveBack(bytes);
+    private byte[] scratchKey(long index) {
+        return new ByteWriter(17).u8(TABLE).fixed64(id).fixed64(index).toByteArray();
+    }
+
+    /** @param isFlushed tells whether the spilled entries are written */
+    void seal(long readAt, Message.@Nullable Milestone checkpoint, BooleanSupplier isFlushed) {
+        seal = new Seal(readAt, checkpoint, isFlushed);
+    }
+
+    /** The sender's commit at which the last entry of this sealed segment was read. */
+    long readAt() {
+        return Objects.requireNonNull(seal).readAt;
+    }
+
+    /** How far the backfill has come with this sealed segment and all before it; null if unknown. */
+    Message.@Nullable Milestone checkpoint() {
+        return Objects.requireNonNull(seal).checkpoint;
+    }
+
+    void drop(SortedSet<DocumentKey> documents) {
+        SortedSet<DocumentKey> all = new TreeSet<>(dropped);
+        all.addAll(documents);
+        dropped = Collections.unmodifiableSortedSet(all);
+    }
+
+    /** Frees its memory, its quota and its entries in the scratch storage. Called once. */
+    void discard() {
+        memory.release(inMemoryBytes);
+        storage.quota().remove(bytes);
         long next = 0;
-        while (next < spilled) {
+        while (next < spilledCount) {
             Batch batch = new Batch();
-            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilled - next);
+            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilledCount - next);
             while (next < end) {
-                batch.removeOnce(place(next++));
+                batch.removeOnce(scratchKey(next++));
             }
-            // What cannot be removed is gone at the next start.
-            scratch.write(batch, failure -> {});
+            // Entries that cannot be removed are gone at the next start.
+            storage.write(batch, failure -> {});
         }
     }
 
-    private void requireOpen() {
-        if (written != null) {
-            throw new AssertionError("an entry for a sealed segment");
-        }
+    Scan scan() {
+        return new Scan();
     }
 
-    Walk walk(Storage scratch) {
-        return new Walk(scratch);
-    }
-
-    /** One walk, in the order of arrival. */
-    final class Walk implements AutoCloseable {
-        private final Storage scratch;
-        private int at;
+    /** One scan of the entries, in the order of their arrival. */
+    final class Scan implements AutoCloseable {
+        private int nextIndex;
         private @Nullable Snapshot snapshot;
         private @Nullable Cursor cursor;
 
-        private Walk(Storage scratch) {
-            this.scratch = scratch;
-        }
-
         IncomingUnit.@Nullable Staged next() {
-            IncomingUnit.Staged staged = nextOfAll();
-            while (staged != null && refused.contains(staged.key())) {
-                staged = nextOfAll();
+            IncomingUnit.Staged staged = nextIncludingDropped();
+            while (staged != null && dropped.contains(staged.key())) {
+                staged = nextIncludingDropped();
             }
             return staged;
         }
 
-        private IncomingUnit.@Nullable Staged nextOfAll() {
-            if (at < kept.size()) {
-                return again(at++);
+        private IncomingUnit.@Nullable Staged nextIncludingDropped() {
+            if (nextIndex < inMemory.size()) {
+                return get(nextIndex++);
             }
-            if (spilled == 0) {
+            if (spilledCount == 0) {
                 return null;
             }
             if (cursor == null) {
-                snapshot = scratch.snapshot();
-                cursor = snapshot.scan(place(0), place(spilled), false);
+                snapshot = storage.snapshot();
+                cursor = snapshot.scan(scratchKey(0), scratchKey(spilledCount), false);
             }
-            at++;
-            return cursor.next() ? read(cursor.value()) : null;
+            nextIndex++;
+            return cursor.next() ? decode(cursor.value()) : null;
         }
 
-        /** Of the entry given last; those that were refused count too. */
-        int number() {
-            return at - 1;
+        /** The index of the entry that {@link #next} has returned last. Dropped entries have indexes too. */
+        int lastIndex() {
+            return nextIndex - 1;
         }
 
-        /** An entry that this walk has reached. */
-        IncomingUnit.Staged again(int number) {
-            if (number < kept.size()) {
-                Kept entry = kept.get(number);
-                return new IncomingUnit.Staged(entry.key(), DeltaCodec.decode(entry.delta()));
+        /** An entry that this scan has reached. */
+        IncomingUnit.Staged get(int index) {
+            if (index < inMemory.size()) {
+                Entry entry = inMemory.get(index);
+                return new IncomingUnit.Staged(entry.key, DeltaCodec.decode(entry.delta));
             }
-            byte[] value = snapshot == null ? null : snapshot.get(place(number - kept.size()));
-            return read(Objects.requireNonNull(value, "an entry that the walk has not reached"));
+            byte[] value = snapshot == null ? null : snapshot.get(scratchKey(index - inMemory.size()));
+            return decode(Objects.requireNonNull(value, "the scan has not reached this entry"));
         }
 
-        private IncomingUnit.Staged read(byte[] value) {
+        private static IncomingUnit.Staged decode(byte[] value) {
             ByteReader in = new ByteReader(value);
             DocumentKey key = new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
             Delta delta = DeltaCodec.read(in);

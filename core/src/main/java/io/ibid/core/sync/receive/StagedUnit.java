@@ -1,10 +1,10 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.storage.Storage;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
@@ -14,51 +14,49 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit that one CUT closed, for the holder of the writer turn: the staged segments without the documents that will come again.
- * Immutable; everything that the loop may change meanwhile was copied.
+ * A unit, or a batch of a progressive backfill, as the writer sees it: the staged segments without the documents that were requested again.
+ * The holder of the write lock reads it and records its findings here; the loop reads them afterwards.
  */
 final class StagedUnit implements IncomingUnit {
-    private final Storage scratch;
-    private final RemotePeer partner;
+    private final RemotePeer remote;
     private final Reception reception;
     private final List<Segment> segments;
-    private final SortedMap<DocumentKey, Long> forgotten;
-    private final long forgetSeen;
-    private final Supplier<List<SidePut>> sidePuts;
+    private final Set<DocumentKey> unconfirmedEvictions;
+    private final SidePut token;
+    private final long report;
+
+    private final Refusals refusals = new Refusals();
+    private final List<Message.Wanted> staleAtSender = new ArrayList<>();
+    private int causalGaps;
 
     /**
-     * @param forgotten the FORGET that told the supplier of each document's eviction
-     * @param forgetSeen the last FORGET that the supplier knew of
-     * @param sidePuts asked once the unit has been walked
+     * @param unconfirmedEvictions evicted documents of which the sender did not know yet at its CUT
+     * @param report the number of the REFUSED message, should the decision refuse something
      */
     StagedUnit(
-            Storage scratch,
-            RemotePeer partner,
+            RemotePeer remote,
             Reception reception,
             List<Segment> segments,
-            SortedMap<DocumentKey, Long> forgotten,
-            long forgetSeen,
-            Supplier<List<SidePut>> sidePuts) {
-        this.scratch = scratch;
-        this.partner = partner;
+            Set<DocumentKey> unconfirmedEvictions,
+            SidePut token,
+            long report) {
+        this.remote = remote;
         this.reception = reception;
         this.segments = List.copyOf(segments);
-        this.forgotten = Collections.unmodifiableSortedMap(new TreeMap<>(forgotten));
-        this.forgetSeen = forgetSeen;
-        this.sidePuts = sidePuts;
+        this.unconfirmedEvictions = unconfirmedEvictions;
+        this.token = token;
+        this.report = report;
     }
 
     @Override
     public StoreId supplier() {
-        return partner.storeId();
+        return remote.storeId();
     }
 
     @Override
@@ -68,122 +66,107 @@ final class StagedUnit implements IncomingUnit {
 
     @Override
     public boolean isForgottenUnseen(DocumentKey key) {
-        return forgotten.getOrDefault(key, 0L) > forgetSeen;
+        return unconfirmedEvictions.contains(key);
     }
 
+    /** Called after the decision has scanned the unit, so the refusals are known. */
     @Override
     public List<SidePut> sidePuts() {
-        return sidePuts.get();
+        return refusals.needsReport() ? List.of(token, IncomingSetAside.reportPut(remote, report)) : List.of(token);
     }
 
     @Override
     public Deltas open() {
-        return new Walk(false);
+        return new Scan();
     }
 
-    /**
-     * As holder of the turn. When nothing in the unit is new there is no commit that could tell which of its documents the supplier is
-     * behind on; they are collected here.
-     */
-    Proposal decide(Head head, UnitFindings found) {
-        Proposal proposal = head.unit(this, found.refusals);
-        if (proposal instanceof Change.Unit unit) {
-            found.late = unit.late();
-            if (!unit.makesCommit()) {
-                collect(unit.behind(), found.behind);
+    /** Decides on a whole unit, under the write lock. */
+    Proposal decide(Head head) {
+        Proposal proposal = head.unit(this, refusals);
+        if (proposal instanceof Change.Unit change) {
+            causalGaps = change.late();
+            if (!change.makesCommit()) {
+                collectStale(change.behind());
             }
         }
         return proposal;
     }
 
-    private void collect(BitSet positions, List<Message.Wanted> behind) {
+    private void collectStale(BitSet positions) {
         try (Deltas deltas = open()) {
             int position = 0;
             for (Staged staged = deltas.next();
-                    staged != null && !StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(behind.size());
+                    staged != null && !StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(staleAtSender.size());
                     staged = deltas.next(), position++) {
                 if (positions.get(position)) {
-                    behind.add(new Message.Wanted(staged.key(), staged.delta().vv()));
+                    staleAtSender.add(
+                            new Message.Wanted(staged.key(), staged.delta().vv()));
                 }
             }
         }
     }
 
-    /** Ablation HALFUNIT: every other entry, without the token. */
-    IncomingUnit half() {
-        StagedUnit whole = this;
-        return new IncomingUnit() {
-            @Override
-            public StoreId supplier() {
-                return whole.supplier();
-            }
-
-            @Override
-            public Deltas open() {
-                return whole.new Walk(true);
-            }
-
-            @Override
-            public List<SidePut> sidePuts() {
-                return List.of();
-            }
-        };
+    /**
+     * The first documents of which the sender has an older version than we have. Only for a unit without a commit; otherwise the commit
+     * names them.
+     */
+    List<Message.Wanted> staleAtSender() {
+        return staleAtSender;
     }
 
-    /** Deltas that follow each other in a segment, where their numbers are their positions in the unit plus {@code shift}. */
-    private record Stretch(Segment.Walk segment, int shift) {}
+    /** How many documents arrived after a visible change that depends on them. */
+    int causalGaps() {
+        return causalGaps;
+    }
 
-    private final class Walk implements Deltas {
-        /** By the position at which each begins. */
+    Refusals refusals() {
+        return refusals;
+    }
+
+    long report() {
+        return report;
+    }
+
+    /** Consecutive deltas of one segment, whose indexes there are their positions in the unit plus {@code shift}. */
+    private record Stretch(Segment.Scan segment, int shift) {}
+
+    private final class Scan implements Deltas {
+        /** By the position at which each stretch starts. */
         private final TreeMap<Integer, Stretch> stretches = new TreeMap<>();
 
-        private final List<Segment.Walk> opened = new ArrayList<>();
-        private final boolean skipsHalf;
-        private int at = -1;
-        private int given;
-        private boolean skipped;
-
-        private Walk(boolean skipsHalf) {
-            this.skipsHalf = skipsHalf;
-        }
+        private final List<Segment.Scan> opened = new ArrayList<>();
+        private int segmentIndex;
+        private int position;
 
         @Override
         public @Nullable Staged next() {
-            while (at < segments.size()) {
-                Staged staged = at < 0 ? null : opened.get(at).next();
-                if (staged == null) {
-                    at++;
-                    if (at < segments.size()) {
-                        opened.add(segments.get(at).walk(scratch));
+            for (; segmentIndex < segments.size(); segmentIndex++) {
+                if (segmentIndex == opened.size()) {
+                    opened.add(segments.get(segmentIndex).scan());
+                }
+                Segment.Scan segment = opened.get(segmentIndex);
+                Staged staged = segment.next();
+                if (staged != null) {
+                    Stretch stretch = new Stretch(segment, segment.lastIndex() - position);
+                    if (position == 0 || !stretch.equals(stretches.lastEntry().getValue())) {
+                        stretches.put(position, stretch);
                     }
-                } else {
-                    skipped = skipsHalf && !skipped;
-                    if (!skipped) {
-                        remember(opened.get(at));
-                        return staged;
-                    }
+                    position++;
+                    return staged;
                 }
             }
             return null;
         }
 
-        private void remember(Segment.Walk segment) {
-            Stretch stretch = new Stretch(segment, segment.number() - given);
-            if (given == 0 || !stretch.equals(stretches.lastEntry().getValue())) {
-                stretches.put(given, stretch);
-            }
-            given++;
-        }
-
         @Override
-        public Staged again(int position) {
-            Stretch stretch = stretches.floorEntry(position).getValue();
-            return stretch.segment.again(position + stretch.shift);
+        public Staged again(int earlier) {
+            Stretch stretch = stretches.floorEntry(earlier).getValue();
+            return stretch.segment.get(earlier + stretch.shift);
         }
 
         @Override
         public void close() {
-            opened.forEach(Segment.Walk::close);
+            opened.forEach(Segment.Scan::close);
         }
     }
 }

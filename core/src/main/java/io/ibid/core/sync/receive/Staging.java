@@ -4,9 +4,6 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.shared.CreditWindow;
-import io.ibid.core.sync.shared.Scratch;
-import io.ibid.core.sync.shared.StagingRoom;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,107 +11,106 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts away what a supplier sends on one lane until its CUT: in memory as far as there is room, and in scratch from the first frame above it.
- * Bytes count as put away, and so make room for more credit, only once they are where they stay. Loop only.
+ * Stages the changes of one lane in {@link Segment}s. Bytes release their credit only once they are in memory or written to the scratch
+ * storage, so a slow disk slows the sender down. Loop only.
  */
 final class Staging {
-    private final Scratch scratch;
-    private final StagingRoom room;
+    private final StagingStorage.Allowance memory;
     private final CreditWindow credit;
-    private final Runnable onProgress;
+    private final Runnable onFlushed;
     private final Consumer<Throwable> onFailure;
-    private List<Segment> sealed = new ArrayList<>();
-    /** What the next entry goes to; null while there is nothing in it. */
-    private @Nullable Segment open;
-    /** What waits for the write before it. */
-    private @Nullable Batch spilling;
 
-    private long spillingStreamBytes;
-    private long writesBegun;
-    private long writesDone;
-    private long readAt;
-    private Message.@Nullable Milestone reached;
+    private List<Segment> sealed = new ArrayList<>();
     private long sealedBytes;
-    private boolean closed;
+
+    /** Takes the next entry; null until there is one. */
+    private @Nullable Segment open;
+
+    /** The entries that wait for the write in flight, and the bytes that they took of the lane's credit. */
+    private @Nullable Batch pending;
+
+    private long pendingCreditBytes;
+    private long writesStarted;
+    private long writesDone;
+
+    /** The sender's commit at which the latest entries were read. */
+    private long readAt;
+
+    /** How far the sender has come with the backfill; null if unknown. */
+    private Message.@Nullable Milestone checkpoint;
 
     /**
-     * @param onProgress more bytes were put away, or a sealed segment has settled
-     * @param onFailure scratch cannot be written
+     * @param onFlushed called after each write to the scratch storage
+     * @param onFailure called instead if the write has failed
      */
-    Staging(
-            Scratch scratch,
-            StagingRoom room,
-            CreditWindow credit,
-            Runnable onProgress,
-            Consumer<Throwable> onFailure) {
-        this.scratch = scratch;
-        this.room = room;
+    Staging(StagingStorage.Allowance memory, CreditWindow credit, Runnable onFlushed, Consumer<Throwable> onFailure) {
+        this.memory = memory;
         this.credit = credit;
-        this.onProgress = onProgress;
+        this.onFlushed = onFlushed;
         this.onFailure = onFailure;
     }
 
     /**
-     * What comes from now on was read at this commit of the supplier.
+     * The following entries were read at this commit of the sender.
      *
-     * @param isApart whether it must be possible to take what came before alone
+     * @param splitsByCommit whether another commit starts another segment, which {@link #takeReadUpTo} needs
      */
-    void readAt(long commit, boolean isApart) {
-        if (isApart && commit != readAt) {
+    void setReadAt(long commit, boolean splitsByCommit) {
+        if (splitsByCommit && commit != readAt) {
             seal();
         }
         readAt = commit;
     }
 
-    /** So far is the supplier with what has come; null: it has to begin again. */
-    void reached(Message.@Nullable Milestone place) {
-        reached = place;
+    Message.@Nullable Milestone checkpoint() {
+        return checkpoint;
+    }
+
+    void setCheckpoint(Message.@Nullable Milestone next) {
+        checkpoint = next;
     }
 
     void add(DocumentKey key, Delta delta) {
-        byte[] bytes = DeltaCodec.encode(delta);
-        scratch.quota().take(bytes.length);
-        Segment segment = open == null ? new Segment(scratch.newArea(), room) : open;
-        open = segment;
-        if (!segment.keep(key, bytes)) {
-            Segment.KeyValue entry = segment.spill(key, bytes);
-            Batch batch = spilling == null ? new Batch() : spilling;
-            spilling = batch;
-            batch.put(entry.key(), entry.value());
+        byte[] encoded = DeltaCodec.encode(delta);
+        if (open == null) {
+            open = new Segment(memory);
+        }
+        if (!open.tryAddInMemory(key, encoded)) {
+            pending = pending == null ? new Batch() : pending;
+            open.spill(key, encoded, pending);
         }
     }
 
-    /** The entries of one frame have been added, which took so many bytes of the lane's stream. */
-    void endFrame(int streamBytes) {
-        if (spilling == null) {
-            credit.putAway(streamBytes);
+    /** All entries of a CHUNK of this length were added. */
+    void endChunk(int length) {
+        if (pending == null) {
+            credit.release(length);
             return;
         }
-        spillingStreamBytes += streamBytes;
-        if (writesBegun == writesDone) {
-            spill(spilling);
+        pendingCreditBytes += length;
+        if (writesStarted == writesDone) {
+            flush();
         }
     }
 
-    private void spill(Batch batch) {
-        long streamBytes = spillingStreamBytes;
-        spilling = null;
-        spillingStreamBytes = 0;
-        writesBegun++;
-        scratch.write(batch, failure -> {
+    private void flush() {
+        Batch batch = pending;
+        if (batch == null) {
+            return;
+        }
+        long creditBytes = pendingCreditBytes;
+        pending = null;
+        pendingCreditBytes = 0;
+        writesStarted++;
+        memory.storage().write(batch, failure -> {
             writesDone++;
             if (failure != null) {
                 onFailure.accept(failure);
                 return;
             }
-            credit.putAway(streamBytes);
-            if (closed) {
-                return;
-            }
-            if (spilling != null) {
-                spill(spilling);
-            }
-            onProgress.run();
+            credit.release(creditBytes);
+            flush();
+            onFlushed.run();
         });
     }
 
@@ -122,12 +118,12 @@ final class Staging {
         return (open == null ? 0 : open.bytes()) + sealedBytes;
     }
 
-    /** All that is staged; what comes later is not among it. */
+    /** Seals the open segment and returns all segments. Later entries go into a new one. */
     List<Segment> seal() {
         Segment segment = open;
         if (segment != null) {
-            long write = writesBegun + (spilling == null ? 0 : 1);
-            segment.seal(readAt, reached, () -> writesDone >= write);
+            long lastWrite = writesStarted + (pending == null ? 0 : 1);
+            segment.seal(readAt, checkpoint, () -> writesDone >= lastWrite);
             sealed.add(segment);
             sealedBytes += segment.bytes();
             open = null;
@@ -135,48 +131,34 @@ final class Staging {
         return List.copyOf(sealed);
     }
 
-    /** Hands over all that is staged. */
-    List<Segment> take() {
+    /** Removes and returns all segments. */
+    List<Segment> takeAll() {
         List<Segment> taken = seal();
-        if (spilling != null) {
-            spill(spilling);
-        }
+        flush();
         sealed = new ArrayList<>();
         sealedBytes = 0;
         return taken;
     }
 
-    /** Hands over what was read up to this commit, unless some of it is still on its way to scratch. */
+    /** Removes and returns the first segments that were read at this commit or before; none while one of them is not flushed. */
     List<Segment> takeReadUpTo(long commit) {
-        List<Segment> ready = new ArrayList<>();
-        for (Segment segment : seal()) {
-            if (segment.readAt() > commit) {
-                break;
-            }
-            ready.add(segment);
-        }
-        if (!ready.stream().allMatch(Segment::isSettled)) {
+        List<Segment> taken =
+                seal().stream().takeWhile(segment -> segment.readAt() <= commit).toList();
+        if (!Segment.areFlushed(taken)) {
             return List.of();
         }
-        sealed.subList(0, ready.size()).clear();
-        ready.forEach(segment -> sealedBytes -= segment.bytes());
-        return ready;
+        sealed.subList(0, taken.size()).clear();
+        taken.forEach(segment -> sealedBytes -= segment.bytes());
+        return taken;
     }
 
-    /** Takes segments back, or those of an earlier session: they come before all others. */
-    void adopt(List<Segment> segments) {
+    /** Puts segments before all others: ones that were taken in vain, or those of an earlier session. */
+    void prepend(List<Segment> segments) {
         sealed.addAll(0, segments);
         segments.forEach(segment -> sealedBytes += segment.bytes());
     }
 
-    /** All that is staged is of no more use. */
     void discard() {
-        take().forEach(segment -> segment.discard(scratch));
-    }
-
-    /** The session is over, and what was not taken goes with it. */
-    void close() {
-        closed = true;
-        discard();
+        takeAll().forEach(Segment::discard);
     }
 }

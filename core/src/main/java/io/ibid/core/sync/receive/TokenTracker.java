@@ -7,9 +7,7 @@ import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.QueryKey;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
-import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
@@ -23,226 +21,247 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The resume token of one supplier during one session. It is written with the data it speaks of; a unit that changed nothing has none,
- * and its token waits for data to go with, or a minute: an older token is always valid. A query's first one is written at once. Loop only.
+ * The resume token for one sender during one session. A token is written in the same commit as the data that it describes. A unit that
+ * changes nothing makes no commit, so its token waits for the next commit or for a minute; an older token is always valid. The first token
+ * that completes a query is written at once. Loop only.
  */
 final class TokenTracker {
     private static final Logger log = Logs.of(TokenTracker.class);
 
-    private final SyncHost host;
-    private final RemotePeer supplier;
+    private final ReceiveContext context;
+
+    /** Never ahead of the durable data; null if we have no valid token. */
     private @Nullable ResumeToken current;
+
+    /** The newest token, if it is not on disk yet. */
     private @Nullable ResumeToken unsaved;
-    /** The supplier's filter as it has told us last. */
+
+    private boolean isSaveScheduled;
+
+    /** The complete queries of the token on disk. */
+    private SortedSet<QueryKey> savedQueries = Collections.emptySortedSet();
+
+    /** The filter tags that the sender has sent last. */
     private SortedMap<String, Long> tags = Message.NO_TAGS;
 
-    private SortedSet<QueryKey> storedQueries = Collections.emptySortedSet();
-    /** Who we were when the session began. */
-    private @Nullable StoreId receiver;
+    /** The id of our store at the start of the session. */
+    private @Nullable StoreId ownStore;
 
+    /** No eviction that this session knows of is later than this commit of ours. */
     private long evictedAt;
-    private long arrivedUpTo;
-    private boolean saveScheduled;
-    private boolean closed;
 
-    TokenTracker(SyncHost host, RemotePeer supplier) {
-        this.host = host;
-        this.supplier = supplier;
+    /** Our commit up to which the remote peer has received our changes. */
+    private long arrivedUpTo;
+
+    TokenTracker(ReceiveContext context) {
+        this.context = context;
     }
 
-    /** Where we stand; null for nowhere. */
+    /** Starts from the token that an earlier session of this process has left, or else from the stored one. */
+    @Nullable
+    ResumeToken load(Published snapshot) {
+        ownStore = snapshot.storeId();
+        ResumeToken stored = readStored(snapshot);
+        ResumeToken cached = context.progress().token(context.remote());
+        current = cached == null ? stored : cached;
+        if (stored != null) {
+            savedQueries = cached == null ? stored.complete() : reuse(cached.complete(), stored.complete());
+        }
+        tags = current == null ? Message.NO_TAGS : current.tags();
+        return current;
+    }
+
+    private @Nullable ResumeToken readStored(Published snapshot) {
+        Token stored = snapshot.token(context.sender());
+        try {
+            return stored == null ? null : ResumeToken.decode(stored.bytes());
+        } catch (MalformedException e) {
+            log.warn(
+                    "Cannot read the resume token for {}, so sync with it starts from the beginning: {}",
+                    context.remote().peerKey(),
+                    e.getMessage());
+            return null;
+        }
+    }
+
+    /** Prefers the existing object to an equal new one, so that an idle session holds no copy of what the database holds anyway. */
+    private static <T> T reuse(T existing, T created) {
+        return created.equals(existing) ? existing : created;
+    }
+
+    // ---- reading
+
     @Nullable
     ResumeToken current() {
         return current;
+    }
+
+    /** Whether we have applied a unit of this sender. A token at commit 0 only records a progressive backfill. */
+    boolean hasPosition() {
+        return current != null && current.commit() != 0;
     }
 
     boolean isComplete(QueryKey query) {
         return current != null && current.complete().contains(query);
     }
 
-    /** Whether the supplier has completed nothing for us yet, and somebody else one of these queries. */
-    boolean isBehindOthers(SortedSet<QueryKey> queries) {
-        return (current == null || current.commit() == 0)
-                && !Collections.disjoint(host.downloads().tokens().complete(), queries);
+    /** Whether this sender has completed nothing yet, while another one has completed one of these queries. */
+    boolean isBehindOtherSenders(SortedSet<QueryKey> queries) {
+        return !hasPosition() && !Collections.disjoint(context.registry().completeQueries(), queries);
     }
 
-    /** Begins with what an earlier session of this process has left, or with what the store has. */
-    @Nullable
-    ResumeToken load(Published published) {
-        receiver = published.storeId();
-        ResumeToken stored = stored(published);
-        ResumeToken known = host.downloads().tokens().of(supplier.storeId());
-        current = known == null ? stored : known;
-        if (stored != null) {
-            storedQueries = known == null ? stored.complete() : shared(known.complete(), stored.complete());
-        }
-        tags = current == null ? Message.NO_TAGS : current.tags();
-        return current;
+    /** The queries of the progressive backfill that the token records. */
+    SortedSet<QueryKey> partialQueries() {
+        ResumeToken.Partial partial = current == null ? null : current.partial();
+        return partial == null ? Collections.emptySortedSet() : partial.queries();
     }
 
-    /** Not once the store has got another id: the supplier leaves out what it knows from the one before, and that may be lost. Holder of the turn. */
-    boolean isValidFor(Head head) {
-        return head.storeId().equals(receiver);
-    }
-
-    private @Nullable ResumeToken stored(Published published) {
-        Token stored = published.token(supplier.storeId());
-        try {
-            return stored == null ? null : ResumeToken.decode(stored.bytes());
-        } catch (MalformedException e) {
-            log.warn(
-                    "the resume token for {} cannot be read, so everything is asked for again: {}",
-                    supplier.peerKey(),
-                    e.getMessage());
-            return null;
-        }
-    }
-
-    /** Kept on disk until the next unit replaces it; offered again it would be refused again. */
-    void voided() {
-        tags = Message.NO_TAGS;
-        current = null;
-        unsaved = null;
-        host.downloads().tokens().remove(supplier.storeId());
-    }
-
-    /** The queries on these collections begin from nothing; the others go on. */
-    void voided(List<String> collections) {
-        if (current != null) {
-            become(current.without(collections));
-            unsaved = null;
-        }
-    }
-
-    /** From now on these queries are wanted, and no others. */
-    void wanted(SortedSet<QueryKey> wanted) {
-        current = current == null ? null : shared(current, truthful(current, current.restrictedTo(wanted, nowMs())));
-    }
-
-    /** An idle session keeps no copy of what the database has anyway. */
-    private static <T> T shared(T known, T made) {
-        return made.equals(known) ? known : made;
-    }
-
-    /** Documents were evicted here, with this commit at the latest. */
-    void evicted(long commit) {
-        evictedAt = Math.max(evictedAt, commit);
-        current = current == null ? null : truthful(current, current);
-    }
-
-    /**
-     * A query that is parked promises what it selected, so it must not be parked where it stood before an eviction: not even when it is
-     * cancelled later, since the documents have not come back yet.
-     */
-    private ResumeToken truthful(ResumeToken before, ResumeToken made) {
-        return before.asOf() < evictedAt ? made.withoutParked() : made;
-    }
-
-    /** The supplier's filter as it has told us last. */
     SortedMap<String, Long> tags() {
         return tags;
     }
 
-    /** The supplier tells what its filter is now. */
-    void filtered(SortedMap<String, Long> changes) {
+    /** The wall time of the last anti-entropy round with this sender, whatever the queries were then; {@code Long.MAX_VALUE} without a token. */
+    long lastAntiEntropyMs() {
+        return current == null ? Long.MAX_VALUE : current.comparedMs();
+    }
+
+    /**
+     * Called under the write lock. False once our store has a new id: the sender omits what it has received from the former id, and that
+     * may be lost.
+     */
+    boolean isValidFor(Head head) {
+        return head.storeId().equals(ownStore);
+    }
+
+    // ---- events that restrict the token
+
+    /** The queries on these collections start from nothing; an empty list means all. The stored token stays until a unit replaces it. */
+    void invalidate(List<String> collections) {
+        if (collections.isEmpty()) {
+            tags = Message.NO_TAGS;
+            setCurrent(null);
+        } else if (current != null) {
+            setCurrent(current.without(collections));
+        }
+        unsaved = null;
+    }
+
+    /** From now on only these queries are wanted; the others are parked. */
+    void restrictTo(SortedSet<QueryKey> wanted) {
+        if (current != null) {
+            current = reuse(current, dropParkedIfEvicted(current, current.restrictedTo(wanted, context.wallMs())));
+        }
+    }
+
+    /** Documents were evicted, at this commit of ours or before. */
+    void noteEviction(long commit) {
+        evictedAt = Math.max(evictedAt, commit);
+        current = current == null ? null : dropParkedIfEvicted(current, current);
+    }
+
+    /**
+     * A parked query promises that we hold what it selected. So no query is parked at a position from before an eviction, even if it is
+     * cancelled later: the evicted documents have not come back yet.
+     */
+    private ResumeToken dropParkedIfEvicted(ResumeToken before, ResumeToken after) {
+        return before.asOf() < evictedAt ? after.withoutParked() : after;
+    }
+
+    // ---- the next token
+
+    void updateTags(SortedMap<String, Long> changes) {
         tags = ResumeToken.merged(tags, changes);
     }
 
-    /** The supplier has all that we have sent it of our commits up to this one. */
-    void arrived(long commit) {
+    void noteArrived(long commit) {
         arrivedUpTo = commit;
     }
 
     /**
-     * The token once the unit of this CUT is applied.
+     * The token that holds once the unit of this CUT is applied.
      *
-     * @param toldUpTo our own commit up to which the supplier knows of evictions then
+     * @param confirmedUpTo our commit up to which the sender knew of all evictions at this CUT
      */
-    ResumeToken after(Message.Cut cut, long toldUpTo, SortedSet<QueryKey> complete) {
-        // While an evicted version is on its way to the supplier, a later session would take us to have it.
+    ResumeToken after(Message.Cut cut, long confirmedUpTo, SortedSet<QueryKey> complete) {
+        // While an evicted version is in flight to the remote peer, a later session would assume that we hold it.
         long asOf = arrivedUpTo >= evictedAt
-                ? toldUpTo
-                : Math.min(toldUpTo, Math.max(arrivedUpTo, current == null ? 0 : current.asOf()));
+                ? confirmedUpTo
+                : Math.min(confirmedUpTo, Math.max(arrivedUpTo, current == null ? 0 : current.asOf()));
+        long nowMs = context.wallMs();
         ResumeToken next = current == null
-                ? new ResumeToken(cut.commit(), cut.chain(), asOf, complete, tags, new TreeMap<>(), nowMs(), null)
-                : truthful(current, current.advanced(cut.commit(), cut.chain(), asOf, complete, tags, nowMs()));
-        // Another session may have shown something since this one read the token.
-        SortedSet<QueryKey> shown = host.downloads().preview().shownBy(supplier.storeId());
-        shown.removeAll(complete);
-        return next.partial() != null || shown.isEmpty()
+                ? new ResumeToken(cut.commit(), cut.chain(), asOf, complete, tags, new TreeMap<>(), nowMs, null)
+                : dropParkedIfEvicted(
+                        current, current.advanced(cut.commit(), cut.chain(), asOf, complete, tags, nowMs));
+        // Another session may have committed a progressive batch since this one loaded the token.
+        SortedSet<QueryKey> partial = context.registry().progressiveSync().queriesFrom(context.sender());
+        partial.removeAll(complete);
+        return next.partial() != null || partial.isEmpty()
                 ? next
-                : next.showing(new ResumeToken.Partial(shown, null, tags));
+                : next.showing(new ResumeToken.Partial(partial, null, tags));
     }
 
-    /** The token while a part of a download is shown; until the first CUT it stands for nothing else. */
-    ResumeToken showing(ResumeToken.Partial partial, long asOf) {
-        ResumeToken now = current == null
-                ? new ResumeToken(0, 0, asOf, new TreeSet<>(), Message.NO_TAGS, new TreeMap<>(), nowMs(), null)
-                : current;
-        return now.showing(partial);
+    /** The token that holds once a progressive batch is applied. Before the first CUT it records nothing else. */
+    ResumeToken withPartial(ResumeToken.Partial partial) {
+        return current != null
+                ? current.showing(partial)
+                : new ResumeToken(
+                        0,
+                        0,
+                        context.head(),
+                        new TreeSet<>(),
+                        Message.NO_TAGS,
+                        new TreeMap<>(),
+                        context.wallMs(),
+                        partial);
     }
 
-    SidePut put(ResumeToken token) {
-        return SidePut.token(supplier.storeId(), token.encode());
-    }
-
-    /** It was written with its unit. */
-    void stored(ResumeToken token) {
-        become(token);
+    /** Advances to a token that was written with its changes. */
+    void advanceSaved(ResumeToken token) {
+        setCurrent(token);
         unsaved = null;
-        storedQueries = token.complete();
+        savedQueries = token.complete();
     }
 
-    /** Its unit changed nothing and was not written. */
-    void postponed(ResumeToken token) {
-        become(token);
+    /** Advances to a token whose unit made no commit. */
+    void advanceUnsaved(ResumeToken token) {
+        setCurrent(token);
         unsaved = token;
-        if (token.commit() > 0 && !storedQueries.containsAll(token.complete())) {
-            // Without it the next session would ask for everything that these queries select.
+        if (token.commit() > 0 && !savedQueries.containsAll(token.complete())) {
+            // Without it, the next session would request everything that these queries select.
             save();
-        } else if (!saveScheduled) {
-            saveScheduled = true;
-            host.env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), this::saveLate);
+        } else if (!isSaveScheduled) {
+            isSaveScheduled = true;
+            context.host().env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), () -> {
+                SyncThreshold.TOKEN_SAVE_MS.expired();
+                isSaveScheduled = false;
+                save();
+            });
         }
     }
 
-    /** When anti-entropy last ran with this sender, whatever the queries were then; the greatest number without a token. */
-    long comparedMs() {
-        return current == null ? Long.MAX_VALUE : current.comparedMs();
-    }
-
-    /** It was compared just now. */
-    void compared() {
+    /** Records that an anti-entropy round has just ended. */
+    void noteAntiEntropy() {
         if (current != null) {
-            postponed(current.comparedAt(nowMs()));
+            advanceUnsaved(current.comparedAt(context.wallMs()));
         }
     }
 
-    private void become(ResumeToken token) {
-        current = truthful(token, token);
-        host.downloads().tokens().put(supplier.storeId(), current);
-    }
-
-    private void saveLate() {
-        SyncThreshold.TOKEN_SAVE_MS.expired();
-        saveScheduled = false;
-        save();
+    private void setCurrent(@Nullable ResumeToken token) {
+        current = token == null ? null : dropParkedIfEvicted(token, token);
+        context.progress().setToken(context.remote(), current);
     }
 
     private void save() {
-        ResumeToken late = unsaved;
-        if (!closed && late != null) {
-            stored(late);
-            List<SidePut> puts = List.of(put(late));
-            host.writer().submit(head -> head.beside(puts), ignored -> {});
+        ResumeToken token = unsaved;
+        if (token != null && !context.session().isEnded()) {
+            advanceSaved(token);
+            List<SidePut> puts = List.of(SidePut.token(context.sender(), token.encode()));
+            context.host().writer().submit(head -> head.beside(puts), ignored -> {});
         }
     }
 
-    private long nowMs() {
-        return host.env().clock().wallMs();
-    }
-
-    void close() {
-        closed = true;
+    @Override
+    public String toString() {
+        return "token=" + (current == null ? "none" : current.commit());
     }
 }

@@ -1,346 +1,252 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.env.Logs;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
-import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
-import io.ibid.core.store.change.Refusals;
-import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.peer.Access;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
- * What a CUT asks for: all that is staged becomes one commit, with the token that says where we stand then, and the supplier gets its
- * answer. Once: ACK when the commit is durable, or NEED when deltas do not fit what is here. Then nothing was applied; the named
- * documents are dropped from the stage and come again before the next CUT. Loop only.
+ * Applies the unit that a CUT closes, and responds to the CUT exactly once. The unit becomes one commit, together with the resume token.
+ *
+ * <p><b>ACK</b> is sent only in the phase {@link Phase#DURABLE}. <b>NEED</b> is sent when deltas build on versions that we lack. Then
+ * nothing was applied: the named documents are dropped from the unit, the sender sends them again, and its next CUT closes the rest too.
+ *
+ * <pre>
+ * RECEIVING --CUT--&gt; SEALED --&gt; COMMITTING --&gt; DURABLE ------ACK--&gt; RECEIVING
+ *                                          --&gt; MISSING_BASE --NEED-&gt; RECEIVING
+ *                                          --&gt; FAILED
+ * </pre>
+ *
+ * Loop only.
  */
 final class UnitApplier {
-    private static final Logger log = Logs.of(UnitApplier.class);
 
-    private final SyncHost host;
-    private final SessionContext session;
-    private final RemotePeer partner;
+    private enum Phase implements CheckedPhase<Phase> {
+        /** Every CUT was answered. */
+        RECEIVING,
+        /** A CUT has closed the unit. It waits for its writes to the scratch storage, and for a progressive batch in flight. */
+        SEALED,
+        /** The writer has the unit. */
+        COMMITTING,
+        /** The unit, and the state that it was compared with, is fsynced and published. An empty unit is durable at once. */
+        DURABLE,
+        /** Deltas build on versions that we lack. Under {@link LazyPush} the unit waits here for another peer to bring them. */
+        MISSING_BASE,
+        /** The storage has failed, which ends the session. */
+        FAILED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case RECEIVING -> next == SEALED;
+                case SEALED -> next == COMMITTING || next == DURABLE;
+                case COMMITTING -> next == DURABLE || next == MISSING_BASE || next == FAILED;
+                case DURABLE -> next == RECEIVING;
+                case MISSING_BASE -> next == RECEIVING || next == COMMITTING;
+                case FAILED -> false;
+            };
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
+        }
+    }
+
+    private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
-    private final EvictionReporter forgetting;
+    private final EvictionReporter evictions;
     private final TokenTracker tokens;
-    private final IncomingSetAside setAside;
-    private final Runnable onAnswer;
-    private final LazyPush eagerness;
+    private final UnitWriter writer;
+    private final LazyPush lazyPush;
+    private final Runnable onAcknowledged;
 
-    private boolean applying;
-    private boolean answeredEarly;
-    private boolean closed;
-    private Message.@Nullable Cut cut;
-    private long lastContentWallMs;
-    private long causalGaps;
-    /** Null while nothing was refused. */
-    private @Nullable Refusals refusals;
+    private Phase phase = Phase.RECEIVING;
 
-    /** @param onAnswer a unit was applied */
+    /** The unanswered CUT; null exactly in {@link Phase#RECEIVING}. */
+    private Message.@Nullable Cut pendingCut;
+
     UnitApplier(
-            SyncHost host,
-            SessionContext session,
-            RemotePeer partner,
+            ReceiveContext context,
             ReceiveLanes lanes,
             LocalSubscriptions queries,
-            EvictionReporter forgetting,
+            EvictionReporter evictions,
             TokenTracker tokens,
-            IncomingSetAside setAside,
-            Runnable onAnswer) {
-        this.host = host;
-        this.session = session;
-        this.partner = partner;
+            UnitWriter writer,
+            Runnable onAcknowledged) {
+        this.context = context;
         this.lanes = lanes;
         this.queries = queries;
-        this.forgetting = forgetting;
+        this.evictions = evictions;
         this.tokens = tokens;
-        this.setAside = setAside;
-        this.onAnswer = onAnswer;
-        this.eagerness = new LazyPush(host, session, partner, this::settled);
+        this.writer = writer;
+        this.onAcknowledged = onAcknowledged;
+        this.lazyPush = new LazyPush(context, this::commitIfReady);
     }
 
-    void on(Message.Cut newCut) {
-        if (cut != null) {
-            throw new ProtocolException(
-                    "CUT of " + newCut.commit() + " before the one of " + cut.commit() + " was answered");
+    boolean hasPendingCut() {
+        return phase != Phase.RECEIVING;
+    }
+
+    void on(Message.Cut cut) {
+        if (pendingCut != null) {
+            throw new ProtocolException("CUT at commit " + cut.commit() + " before the CUT at commit "
+                    + pendingCut.commit() + " was answered");
         }
-        ResumeToken from = tokens.current();
-        if (from != null && newCut.commit() < from.commit()) {
-            throw new ProtocolException("CUT of " + newCut.commit() + " after " + from.commit());
+        ResumeToken token = tokens.current();
+        if (token != null && cut.commit() < token.commit()) {
+            throw new ProtocolException("CUT at commit " + cut.commit() + " goes back from commit " + token.commit());
         }
-        tokens.filtered(newCut.tags());
-        cut = newCut;
-        List<Segment> backfill = lanes.close(newCut, tokens.tags());
-        if (host.ablation().has(Ablation.Switch.SPLITLANE)) {
-            StagedUnit alone = unit(backfill, newCut.forgetSeen(), List::of);
-            host.writer().submit(head -> head.unit(alone), ignored -> {});
-        }
-        settled();
+        tokens.updateTags(cut.tags());
+        pendingCut = cut;
+        phase = phase.transitionTo(Phase.SEALED, this);
+        lanes.closeUnit(cut, tokens.tags());
+        commitIfReady();
     }
 
-    /** Whether something is being applied. */
-    boolean isApplying() {
-        return applying;
-    }
-
-    /** Whether a CUT is unanswered. */
-    boolean isBusy() {
-        return cut != null;
-    }
-
-    /** Something was put away: a CUT that waited for it can be applied. */
-    void settled() {
-        Message.Cut waiting = cut;
-        if (waiting != null
-                && !applying
-                && !eagerness.isWaiting()
-                && lanes.unit().stream().allMatch(Segment::isSettled)) {
-            apply(waiting);
+    /** Commits the unit if a CUT has closed it and it waits for nothing. */
+    void commitIfReady() {
+        if (mayCommit() && !lazyPush.isWaiting() && lanes.isUnitFlushed()) {
+            commit();
         }
     }
 
-    /** Another supplier has brought something: perhaps what a unit waits for. */
-    void broughtElsewhere() {
-        Message.Cut waiting = cut;
-        if (waiting != null && !applying && eagerness.isWaiting()) {
-            apply(waiting);
+    /** Changes of some remote peer were committed. They may be the versions that the unit waits for. */
+    void onRemoteCommit() {
+        if (mayCommit() && lazyPush.isWaiting()) {
+            commit();
         }
     }
 
-    private void apply(Message.Cut closing) {
-        ResumeToken next = next(closing);
+    /** After the end of the session the unit is discarded, and must not be mistaken for an empty one that advances the token. */
+    private boolean mayCommit() {
+        return (phase == Phase.SEALED || phase == Phase.MISSING_BASE)
+                && !writer.isBusy()
+                && !context.session().isEnded();
+    }
+
+    private void commit() {
+        Message.Cut cut = Objects.requireNonNull(pendingCut);
+        ResumeToken token = tokens.after(
+                cut,
+                evictions.confirmedUpTo(cut.forgetSeen()),
+                queries.wantedAt(cut.revision(), lanes.backfillQueries()));
         List<Segment> segments = lanes.unit();
         if (segments.isEmpty()) {
-            // Everything before was acknowledged as durable, and this adds nothing.
-            tokens.postponed(next);
-            applied(closing, false);
+            // All earlier units are durable, and this one adds nothing.
+            phase = phase.transitionTo(Phase.DURABLE, this);
+            tokens.advanceUnsaved(token);
+            acknowledge(cut, false);
             return;
         }
-        UnitFindings found = new UnitFindings();
-        long report = setAside.nextReport();
-        StagedUnit unit = unit(segments, closing.forgetSeen(), sidePuts(next, found.refusals, report));
-        ablated(closing, unit);
-        submit(head -> tokens.isValidFor(head) ? unit.decide(head, found) : Change.NOTHING, decided -> {
-            causalGaps += decided instanceof Decided.Committed ? found.late : 0;
-            refused(decided, found.refusals, report);
-            if (closed) {
-                lanes.discardUnit(host.scratch());
+        phase = phase.transitionTo(Phase.COMMITTING, this);
+        StagedUnit unit = writer.prepare(segments, cut.forgetSeen(), token);
+        writer.submit(unit, head -> tokens.isValidFor(head) ? unit.decide(head) : Change.NOTHING, decided -> {
+            phase = phase.transitionTo(phaseAfter(decided), this);
+            if (context.session().isEnded()) {
+                lanes.discardUnit();
                 if (decided instanceof Decided.Committed) {
-                    tokens.stored(next);
+                    tokens.advanceSaved(token);
                 }
             } else {
-                session.event(() -> {
-                    session.owe(found.behind);
-                    decided(closing, next, decided);
+                context.session().event(() -> {
+                    context.session().owe(unit.staleAtSender());
+                    respond(cut, token, decided);
                 });
             }
         });
     }
 
-    /** The token, and with it the number of the report if the decision refuses something. */
-    private Supplier<List<SidePut>> sidePuts(@Nullable ResumeToken token, Refusals found, long report) {
-        if (token == null) {
-            return List::of;
-        }
-        SidePut put = tokens.put(token);
-        return () -> found.needsReport() ? List.of(put, setAside.put(report)) : List.of(put);
+    /** The writer reports an outcome only once it is durable and published. */
+    private static Phase phaseAfter(Decided decided) {
+        return switch (decided) {
+            case Decided.Committed committed -> Phase.DURABLE;
+            case Decided.NothingToDo nothing -> Phase.DURABLE;
+            case Decided.Needed needed -> Phase.MISSING_BASE;
+            case Decided.Failed failed -> Phase.FAILED;
+        };
     }
 
-    private void submit(Decision decision, Consumer<Decided> then) {
-        applying = true;
-        host.downloads().applies(partner.storeId());
-        host.writer().submit(decision, decided -> {
-            applying = false;
-            host.downloads().applied(partner.storeId());
-            then.accept(decided);
-        });
-    }
-
-    /** Counts and reports what was refused, and logs the first refusal of each kind in this session. */
-    private void refused(Decided decided, Refusals found, long report) {
-        if (!found.isEmpty() && (decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo)) {
-            Refusals all = refusals();
-            found.examples().forEach((reason, key) -> {
-                if (all.count(reason) == 0) {
-                    String what = "a change of document " + key.id() + " in " + key.collection()
-                            + " is not taken, and others like it: " + reason.text();
-                    log.warn("{}: {}", partner.peerKey(), what);
-                    host.blamed(partner, what);
-                }
-            });
-            all.add(found);
-            refusals = all;
-            setAside.refused(found, report);
-        }
-    }
-
-    /** The token once the unit of this CUT is applied. */
-    private ResumeToken next(Message.Cut closing) {
-        try (Published published = host.published()) {
-            long asOf = forgetting.knownUpTo(closing.forgetSeen(), published.commitId());
-            return tokens.after(closing, asOf, queries.of(closing.revision(), lanes.behind()));
-        }
-    }
-
-    private StagedUnit unit(List<Segment> segments, long forgetSeen, Supplier<List<SidePut>> sidePuts) {
-        Access access = host.ablation().has(Ablation.Switch.NOWRITE) ? Access.ALL : host.access();
-        return new StagedUnit(
-                host.scratch().storage(),
-                partner,
-                new AcceptancePolicy(
-                        key -> access.mayWrite(partner, key),
-                        key -> access.mayRead(partner, key),
-                        host.config().isServer(),
-                        host.tombstones().resurrects() || partner.resurrects(),
-                        host.wantedOf(partner),
-                        host.downloads().inOrder()),
-                segments,
-                forgetting.numbers(),
-                forgetSeen,
-                sidePuts);
-    }
-
-    private void decided(Message.Cut closing, ResumeToken next, Decided decided) {
+    private void respond(Message.Cut cut, ResumeToken token, Decided decided) {
+        StorageBackoff backoff = context.registry().storageBackoff();
         switch (decided) {
             case Decided.Committed committed -> {
-                lastContentWallMs = host.env().clock().wallMs();
-                host.downloads().setback().isOver();
-                tokens.stored(next);
-                applied(closing, false);
+                backoff.reset();
+                tokens.advanceSaved(token);
+                acknowledge(cut, false);
             }
             case Decided.NothingToDo nothing -> {
-                tokens.postponed(next);
-                applied(closing, true);
+                tokens.advanceUnsaved(token);
+                acknowledge(cut, true);
             }
-            case Decided.Needed needed when answeredEarly -> applied(closing, false);
-            case Decided.Needed needed when eagerness.mayWait() -> {
-                // Somebody else may bring it.
+            case Decided.Needed(Need need) -> {
+                if (!lazyPush.tryWait()) {
+                    sendNeed(need);
+                }
             }
-            case Decided.Needed needed -> need(needed.need());
-            case Decided.Failed failed ->
-                session.fail(
-                        FaultCode.BUSY,
-                        "the unit up to commit " + closing.commit() + " cannot be applied: "
-                                + failed.cause().getMessage(),
-                        host.downloads().setback().nextWaitMs());
+            case Decided.Failed(Throwable cause) ->
+                context.session()
+                        .fail(
+                                FaultCode.BUSY,
+                                "the unit up to commit " + cut.commit() + " cannot be applied: " + cause.getMessage(),
+                                backoff.nextDelayMs());
         }
     }
 
-    private void applied(Message.Cut closing, boolean wasAllKnown) {
-        lanes.discardUnit(host.scratch());
-        cut = null;
-        forgetting.seen(closing.forgetSeen());
-        queries.forgetRevisionsBefore(closing.revision());
-        if (!answeredEarly) {
-            session.send(new Message.Ack(closing.commit()));
-        }
-        answeredEarly = false;
-        eagerness.acknowledged(wasAllKnown);
-        onAnswer.run();
-        host.changed();
+    /** @param wasRedundant whether the unit had changes, and we knew all of them already */
+    private void acknowledge(Message.Cut cut, boolean wasRedundant) {
+        clearCut(Phase.DURABLE);
+        lanes.discardUnit();
+        evictions.confirm(cut.forgetSeen());
+        queries.dropRevisionsBefore(cut.revision());
+        context.session().send(new Message.Ack(cut.commit()));
+        lazyPush.onAcknowledged(wasRedundant);
+        onAcknowledged.run();
+        context.host().changed();
     }
 
-    /** What does not fit into one message stays staged and is found again at the next CUT. */
-    private void need(Need need) {
-        cut = null;
+    /** Documents that do not fit into one NEED stay in the unit, and are found again at the next CUT. */
+    private void sendNeed(Need need) {
+        clearCut(Phase.MISSING_BASE);
         List<Message.Wanted> wanted = new ArrayList<>();
         ListBudget budget = new ListBudget();
         for (Need.Document document : need.documents()) {
-            if (!budget.takes(document.key(), document.vector().size())) {
+            if (!budget.tryAdd(document.key(), document.vector().size())) {
                 break;
             }
             wanted.add(new Message.Wanted(document.key(), document.vector()));
         }
-        lanes.refuse(wanted);
-        session.send(new Message.Need(wanted));
+        lanes.dropFromUnit(wanted);
+        context.session().send(new Message.Need(wanted));
     }
 
-    /** What the design does not do; the suite must notice. */
-    private void ablated(Message.Cut closing, StagedUnit unit) {
-        if (host.ablation().has(Ablation.Switch.EARLYACK)) {
-            answeredEarly = true;
-            session.send(new Message.Ack(closing.commit()));
+    private void clearCut(Phase required) {
+        if (phase != required) {
+            throw new AssertionError("this response to a CUT needs the phase " + required + ": " + this);
         }
-        if (host.ablation().has(Ablation.Switch.TOKENAHEAD)) {
-            host.writer().submit(head -> head.beside(unit.sidePuts()), ignored -> {});
-        }
-        if (host.ablation().has(Ablation.Switch.HALFUNIT)) {
-            IncomingUnit half = unit.half();
-            host.writer().submit(head -> head.unit(half), ignored -> {});
-        }
+        phase = phase.transitionTo(Phase.RECEIVING, this);
+        pendingCut = null;
     }
 
-    /**
-     * Shows what a download has brought, before its CUT.
-     *
-     * @param place the token, which says how far it is; null for none
-     * @param done whether all of it fitted; else it waits for the CUT
-     */
-    void show(List<Segment> segments, @Nullable ResumeToken place, Consumer<Boolean> done) {
-        Refusals found = new Refusals();
-        long report = setAside.nextReport();
-        StagedUnit unit = unit(segments, 0, sidePuts(place, found, report));
-        submit(head -> head.unit(unit, found), decided -> {
-            refused(decided, found, report);
-            boolean isShown = decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo;
-            if (isShown || closed) {
-                segments.forEach(segment -> segment.discard(host.scratch()));
-            }
-            if (decided instanceof Decided.Committed) {
-                lastContentWallMs = host.env().clock().wallMs();
-                if (place != null) {
-                    tokens.stored(place);
-                }
-            }
-            if (closed) {
-                lanes.discardUnit(host.scratch());
-                return;
-            }
-            session.event(() -> {
-                done.accept(isShown);
-                settled();
-            });
-        });
-    }
-
-    /** Documents that came after something that depends on them. */
-    long causalGaps() {
-        return causalGaps;
-    }
-
-    /** What was not taken in this session. */
-    Refusals refusals() {
-        return refusals == null ? new Refusals() : refusals;
-    }
-
-    /** Milliseconds since 1970 when the last unit with content was applied; 0 for never. */
-    long lastContentWallMs() {
-        return lastContentWallMs;
-    }
-
-    /** The session is over. */
+    /** While the writer is busy the unit stays; whoever has submitted the write discards it afterwards. */
     void close() {
-        closed = true;
-        eagerness.close();
-        if (!applying) {
-            lanes.discardUnit(host.scratch());
+        lazyPush.close();
+        if (!writer.isBusy()) {
+            lanes.discardUnit();
         }
+    }
+
+    @Override
+    public String toString() {
+        return "unit=" + phase + (pendingCut == null ? "" : " cut=" + pendingCut.commit()) + " " + lazyPush;
     }
 }

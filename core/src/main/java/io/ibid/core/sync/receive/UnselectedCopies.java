@@ -10,42 +10,49 @@ import io.ibid.core.sync.shared.Selection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The documents of a subscribed collection that none of our queries selects, mostly because they have left one. The sender does not know that
- * they are here, and their tombstones match no query. So the daily comparison names them, and the sender returns those of which it has a
- * later version or a tombstone. Immutable; the scans must not run on the loop.
+ * we hold them, and their tombstones match no query. So anti-entropy names them in WANT, and the sender returns those of which it has a later
+ * version or a tombstone. Immutable; the scans must not run on the loop.
  *
  * @param queries all of our queries on the collection
- * @param fromHash where an earlier comparison of this session had to stop; the least number to start from the beginning
+ * @param fromHash where an earlier round of this session had to stop, or {@link #FIRST_HASH}
  */
 record UnselectedCopies(String collection, List<SubscriptionQuery> queries, long fromHash) {
+    static final long FIRST_HASH = Long.MIN_VALUE;
+
     /**
-     * @param vectors by the hash of the document's name
-     * @param nextHash where the next comparison continues; the least number if these were the last
+     * @param vectors by the hash of the document's key
+     * @param rest the copies for the next round; null if these were the last
      */
-    record Page(NavigableMap<Long, VersionVector> vectors, long nextHash) {}
+    record Page(
+            NavigableMap<Long, VersionVector> vectors,
+            @Nullable UnselectedCopies rest) {}
 
     /** The copies with the least hashes, at most so many. */
-    Page page(Published published, ItemHash hash, long max) {
+    Page page(Published snapshot, ItemHash hash, long max) {
         NavigableMap<Long, VersionVector> vectors = new TreeMap<>();
         long leastOmitted = Long.MAX_VALUE;
-        try (RecordScan scan = published.records(collection)) {
+        try (RecordScan scan = snapshot.records(collection)) {
             for (Record record = scan.next(); record != null; record = scan.next()) {
-                long name = hash.hash(record.key());
-                if (name >= fromHash && name < leastOmitted && isUnselected(record)) {
-                    vectors.put(name, record.vv());
+                long keyHash = hash.hash(record.key());
+                if (keyHash >= fromHash && keyHash < leastOmitted && isUnselected(record)) {
+                    vectors.put(keyHash, record.vv());
                     if (vectors.size() > max) {
                         leastOmitted = vectors.pollLastEntry().getKey();
                     }
                 }
             }
         }
-        return new Page(vectors, leastOmitted == Long.MAX_VALUE ? Long.MIN_VALUE : leastOmitted);
+        return new Page(
+                vectors,
+                leastOmitted == Long.MAX_VALUE ? null : new UnselectedCopies(collection, queries, leastOmitted));
     }
 
-    boolean exist(Published published) {
-        try (RecordScan scan = published.records(collection)) {
+    boolean exist(Published snapshot) {
+        try (RecordScan scan = snapshot.records(collection)) {
             for (Record record = scan.next(); record != null; record = scan.next()) {
                 if (isUnselected(record)) {
                     return true;

@@ -251,10 +251,7 @@ final class SendPump {
     }
 
     private boolean wouldPassOnProgressiveSync() {
-        return context.host()
-                        .downloads()
-                        .preview()
-                        .withholdsFrom(context.remote().storeId(), lanes::covers)
+        return context.host().progressiveSync().withholdsFrom(context.remote().storeId(), lanes::covers)
                 && !context.isAblated(Ablation.Switch.DIRTYCUT);
     }
 

@@ -116,7 +116,7 @@ final class SendStream {
             }
             return false;
         }
-        if (!access.mayRead(remote, key) && !context.isAblated(Ablation.Switch.NOPERM)) {
+        if (!access.mayRead(remote, key)) {
             context.statistics().countWithheldByPermission(collection);
             return false;
         }

@@ -154,7 +154,7 @@ public final class Sender {
         reportProgress();
         // The peer may have evicted documents of units that we are still applying from its earlier sessions.
         // It treats our first CUT as confirmation that we handled those evictions, so the units must commit first.
-        if (host.downloads().isApplying(remote.storeId())) {
+        if (host.isApplying().test(remote.storeId())) {
             host.writer().submit(head -> Change.NOTHING, afterEarlierUnits -> session.event(this::startStreaming));
         } else {
             startStreaming();

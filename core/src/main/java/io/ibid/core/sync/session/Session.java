@@ -158,7 +158,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The local subscriptions have changed. */
     public void onSubscriptionsChanged() {
-        eventIfOpen(() -> receiver().wantedChanged());
+        eventIfOpen(() -> receiver().onSubscriptionsChanged());
     }
 
     /** A progressive initial sync has ended, so the sender may continue with what it held back. */
@@ -197,7 +197,7 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Resume m -> {
                 sender().on(m);
                 if (!m.unfinished().isEmpty()) {
-                    receiver().partnerCarriesOn();
+                    receiver().onRemoteBackfillOffer();
                 }
             }
             case Message.Ack m -> sender().on(m);
@@ -238,7 +238,9 @@ public final class Session implements Link.Handler, SessionContext {
         handshake.compareClocks(hello, peer);
         SessionKey key = handshake.sessionKey(hello);
         directions = new Directions(
-                new Sender(host, this, peer, key, out), new Receiver(host, this, peer, key), host.progress(peer));
+                new Sender(host, this, peer, key, out),
+                new Receiver(host, owner.receivers(), this, peer, key),
+                host.progress(peer));
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();
         sideChannels.open(this, peer);
@@ -328,7 +330,7 @@ public final class Session implements Link.Handler, SessionContext {
                 }
                 tickTimer = host.env().timers().after(nextCheckMs, () -> event(this::tick));
                 if (isOpen) {
-                    receiver().look();
+                    receiver().onTick();
                 }
             }
         }

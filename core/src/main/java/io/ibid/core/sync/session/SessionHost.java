@@ -3,6 +3,7 @@ package io.ibid.core.sync.session;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
@@ -11,6 +12,8 @@ public interface SessionHost {
 
     /** The side channels that share each session's link. */
     List<SideChannel> sideChannels();
+
+    ReceiverRegistry receivers();
 
     Interceptor interceptor();
 

@@ -4,13 +4,13 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 
 /**
- * Whether a first download is shown as a whole or as it comes.
+ * The settings that decide whether a backfill becomes visible as a whole at its CUT (strict) or in batches as it arrives (progressive).
  *
- * @param strictBytesMax up to this size {@link Mode#AUTO} shows it as a whole
+ * @param strictBytesMax up to this size {@link Mode#AUTO} is strict
  */
 public record InitialSync(Mode mode, long strictBytesMax) {
 
-    /** What the parameter {@code initial_sync} says. */
+    /** The values of the setting {@code initial_sync}. */
     public enum Mode {
         AUTO,
         STRICT,
@@ -22,8 +22,7 @@ public record InitialSync(Mode mode, long strictBytesMax) {
                 Mode.valueOf(values.get(Catalogue.INITIAL_SYNC)), values.get(Catalogue.INITIAL_SYNC_STRICT_BYTES_MAX));
     }
 
-    /** Whether a download of about this size is shown as it comes. */
-    public boolean showsEarly(long estimatedBytes) {
+    public boolean isProgressiveFor(long estimatedBytes) {
         return mode == Mode.PROGRESSIVE || (mode == Mode.AUTO && estimatedBytes > strictBytesMax);
     }
 }

@@ -2,9 +2,9 @@ package io.ibid.core.sync.shared;
 
 import io.ibid.core.env.Env;
 import io.ibid.core.error.Ablation;
-import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.MisdatedDocuments;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.PeerRegistry;
@@ -13,8 +13,7 @@ import io.ibid.core.sync.peer.RoutingFields;
 import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TombstoneTtl;
-import io.ibid.core.sync.wire.Message;
-import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -22,7 +21,7 @@ import java.util.function.Supplier;
  *
  * @param snapshots see {@link #published}
  * @param writers see {@link #writer}
- * @param scratch the storage for staged units that do not fit in memory
+ * @param isApplying whether changes from a remote store are being committed, for a running or an ended session
  * @param onStatusChanged see {@link #changed}
  */
 public record SyncHost(
@@ -38,8 +37,8 @@ public record SyncHost(
         PeerRegistry peers,
         MisdatedDocuments misdated,
         StoreIdRenewal storeIdRenewal,
-        Scratch scratch,
-        BackfillRegistry downloads,
+        ProgressiveSync progressiveSync,
+        Predicate<StoreId> isApplying,
         Deliveries deliveries,
         Supplies supplies,
         Runnable onStatusChanged) {
@@ -70,26 +69,5 @@ public record SyncHost(
         if (known != null) {
             known.setLastError(error);
         }
-    }
-
-    // TEMP
-    public List<SubscriptionQuery> wantedOf(RemotePeer remote) {
-        return subscriptions.wantedOf(remote);
-    }
-
-    public void forked(String why) {
-        storeIdRenewal.request(why);
-    }
-
-    public void refusedAsMisdated(List<Message.Refusal> refusals) {
-        misdated.onRefused(refusals);
-    }
-
-    public void acknowledged(RemotePeer remote, long commit, boolean isDelivered) {
-        progress(remote).acknowledge(remote, commit, isDelivered);
-    }
-
-    public SetAsideLedger setAside(RemotePeer remote) {
-        return new SetAsideLedger(progress(remote), misdated);
     }
 }

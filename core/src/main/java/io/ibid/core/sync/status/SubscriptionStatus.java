@@ -33,7 +33,7 @@ record SubscriptionStatus(SubscriptionQuery query, List<Source> sources, boolean
         List<Source> sources = new ArrayList<>();
         open.forEach(
                 (key, session) -> sources.add(new Source(key, session.receiver().completeUpTo(query))));
-        return new SubscriptionStatus(query, List.copyOf(sources), progressive.shows(QueryKey.of(query)));
+        return new SubscriptionStatus(query, List.copyOf(sources), progressive.includes(QueryKey.of(query)));
     }
 
     Value.Struct row() {

@@ -87,8 +87,7 @@ public final class SyncStatus {
                         .toList(),
                 connections.addresses(),
                 host.subscriptions().wanted().stream()
-                        .map(query -> SubscriptionStatus.of(
-                                query, open, host.downloads().preview()))
+                        .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
                 Collections.unmodifiableSortedMap(gaps));
     }

@@ -1,0 +1,200 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.RecordScan;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.reconcile.HashFilter;
+import io.ibid.core.sync.reconcile.ItemHash;
+import io.ibid.core.sync.shared.CheckedPhase;
+import io.ibid.core.sync.shared.SessionKey;
+import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two units, one request at a
+ * time. We respond to ASK with a filter of all that we hold, or, if the sender's candidates are fewer, ask for their LIST and respond with
+ * the hits. Loop only.
+ */
+final class HeldResponder {
+    /** A list takes eight bytes for each candidate, and a filter a byte and a quarter for each document that we hold. */
+    private static final int HELD_PER_CANDIDATE = 6;
+
+    private enum Phase implements CheckedPhase<Phase> {
+        IDLE,
+        /** See {@link ReceiveContext#barrier}. */
+        AWAITING_BARRIER,
+        /** Staged changes are being written to the scratch storage. */
+        AWAITING_FLUSH,
+        SCANNING,
+        /** We have sent LIST_PLEASE. */
+        AWAITING_LIST;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case IDLE, AWAITING_LIST -> next == AWAITING_BARRIER;
+                case AWAITING_BARRIER -> next == AWAITING_FLUSH;
+                case AWAITING_FLUSH -> next == SCANNING;
+                case SCANNING -> next == IDLE || next == AWAITING_LIST;
+            };
+        }
+    }
+
+    private final ReceiveContext context;
+    private final ReceiveLanes lanes;
+    private final LocalSubscriptions queries;
+    private final SessionKey key;
+
+    private Phase phase = Phase.IDLE;
+
+    /** The latest ASK or LIST; null exactly in {@link Phase#IDLE}. */
+    private Message.@Nullable Held request;
+
+    HeldResponder(ReceiveContext context, ReceiveLanes lanes, LocalSubscriptions queries, SessionKey key) {
+        this.context = context;
+        this.lanes = lanes;
+        this.queries = queries;
+        this.key = key;
+    }
+
+    /** Whether a request is open. No CUT is legal meanwhile. */
+    boolean isBusy() {
+        return phase != Phase.IDLE;
+    }
+
+    void on(Message.Held next) {
+        if (next.holding() instanceof Holding.Listing(List<Long> hashes)) {
+            if (!expectsList(next.collection(), hashes.size())) {
+                throw new ProtocolException("HELD with a list that was not requested");
+            }
+        } else if (isBusy()) {
+            throw new ProtocolException("HELD before the previous request was answered");
+        }
+        request = next;
+        phase = phase.transitionTo(Phase.AWAITING_BARRIER, this);
+        context.barrier(() -> {
+            phase = phase.transitionTo(Phase.AWAITING_FLUSH, this);
+            scanIfReady();
+        });
+    }
+
+    private boolean expectsList(String collection, int candidates) {
+        return phase == Phase.AWAITING_LIST
+                && new Message.Held(collection, new Holding.Ask(candidates)).equals(request);
+    }
+
+    /** Starts the scan for an open request once all staged changes can be read. */
+    void scanIfReady() {
+        if (phase != Phase.AWAITING_FLUSH) {
+            return;
+        }
+        List<Segment> staged = lanes.sealAll();
+        if (!Segment.areFlushed(staged)) {
+            return;
+        }
+        phase = phase.transitionTo(Phase.SCANNING, this);
+        Message.Held open = Objects.requireNonNull(request);
+        String collection = open.collection();
+        Published snapshot = context.host().published();
+        HeldDocuments held = new HeldDocuments(collection, queries.on(collection), snapshot, staged, key.hash());
+        context.scan(snapshot, () -> held.respondTo(open.holding()), response -> {
+            boolean needsList = response instanceof Holding.ListPlease;
+            phase = phase.transitionTo(needsList ? Phase.AWAITING_LIST : Phase.IDLE, this);
+            request = needsList ? open : null;
+            context.session().send(new Message.Held(collection, response));
+        });
+    }
+
+    @Override
+    public String toString() {
+        return "held=" + phase + (request == null ? "" : " collection=" + request.collection());
+    }
+
+    /**
+     * The documents that we hold of a collection: those that one of our queries selects in our own version, and those that are staged. A
+     * document that no query selects stays as it is, so the sender need not know of it. Scanned once, off the loop.
+     */
+    private record HeldDocuments(
+            String collection,
+            List<SubscriptionQuery> queries,
+            Published snapshot,
+            List<Segment> staged,
+            ItemHash hash) {
+
+        Holding respondTo(Holding request) {
+            return switch (request) {
+                case Holding.Ask(int candidates) -> filterOrListPlease(candidates);
+                case Holding.Listing(List<Long> candidates) -> hits(candidates);
+                default -> throw new AssertionError("not a request: " + request);
+            };
+        }
+
+        private Holding filterOrListPlease(int candidates) {
+            int max = SyncThreshold.HELD_FILTER_ITEMS.cap(HELD_PER_CANDIDATE * candidates + Long.BYTES);
+            List<Long> held = new ArrayList<>();
+            scanWhile(document -> held.add(document) && held.size() <= max);
+            return held.size() > max
+                    ? new Holding.ListPlease()
+                    : new Holding.Filter(HashFilter.of(
+                            held.stream().mapToLong(Long::longValue).toArray(), held.size()));
+        }
+
+        /** The indexes of the candidates that we hold, ascending. */
+        private Holding hits(List<Long> candidates) {
+            SortedMap<Long, List<Integer>> unseen = new TreeMap<>();
+            for (int i = 0; i < candidates.size(); i++) {
+                unseen.computeIfAbsent(candidates.get(i), same -> new ArrayList<>())
+                        .add(i);
+            }
+            List<Integer> hits = new ArrayList<>();
+            scanWhile(document -> {
+                hits.addAll(Objects.requireNonNullElse(unseen.remove(document), List.of()));
+                return !unseen.isEmpty();
+            });
+            hits.sort(null);
+            return new Holding.Hits(hits);
+        }
+
+        /** Passes the hash of each document to the visitor, until that returns false. */
+        private void scanWhile(LongPredicate visitor) {
+            if (!queries.isEmpty()) {
+                try (RecordScan scan = snapshot.records(collection)) {
+                    for (Record record = scan.next(); record != null; record = scan.next()) {
+                        if (isSelected(record) && !visitor.test(hash.hash(record.key()))) {
+                            return;
+                        }
+                    }
+                }
+            }
+            for (Segment segment : staged) {
+                try (Segment.Scan scan = segment.scan()) {
+                    for (IncomingUnit.Staged entry = scan.next(); entry != null; entry = scan.next()) {
+                        if (entry.key().collection().equals(collection) && !visitor.test(hash.hash(entry.key()))) {
+                            return;
+                        }
+                    }
+                }
+            }
+        }
+
+        private boolean isSelected(Record record) {
+            for (SubscriptionQuery query : queries) {
+                if (query.isUnfiltered() || (!record.isTombstone() && query.matches(record.row(query.typing())))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

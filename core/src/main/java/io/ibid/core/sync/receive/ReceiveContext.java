@@ -1,0 +1,101 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.wire.FaultCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop only. */
+record ReceiveContext(
+        SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, PeerProgress progress) {
+
+    /** The sender's store, under which resume tokens and interrupted backfills are kept. */
+    StoreId sender() {
+        return remote.storeId();
+    }
+
+    /** The queries to which we subscribe at this remote peer now. */
+    List<SubscriptionQuery> wanted() {
+        return host.subscriptions().wantedOf(remote);
+    }
+
+    /** Our newest published commit. */
+    long head() {
+        try (Published published = host.published()) {
+            return published.commitId();
+        }
+    }
+
+    long wallMs() {
+        return host.env().clock().wallMs();
+    }
+
+    long monotonicMs() {
+        return host.env().clock().monotonicMs();
+    }
+
+    /** Continues in an event of the session once all writes that were submitted so far are durable and published. */
+    void afterPendingWrites(Runnable then) {
+        host.writer().submit(head -> Change.NOTHING, ignored -> session.event(then));
+    }
+
+    /**
+     * Continues once everything that the sender has ever sent is published or staged in this session. Only then may we tell the sender what
+     * we hold: it sends a document that has left a query only to peers that hold it. The barrier covers a unit that is being committed, which
+     * is neither staged nor visible, and a unit in flight on a link that the sender has given up.
+     */
+    void barrier(Runnable then) {
+        registry.endOtherSessions(sender(), session);
+        afterPendingWrites(then);
+    }
+
+    /** Runs the scan off the loop, closes the snapshot and continues in an event of the session. A failed scan ends the session. */
+    <T> void scan(Published snapshot, Supplier<T> work, Consumer<T> then) {
+        offload(work, task -> {
+            snapshot.close();
+            continueWith(task, then);
+        });
+    }
+
+    /** Runs the work off the loop. {@code done} is called on the loop, even if the work has failed or the session has ended. */
+    <T> void offload(Supplier<T> work, Consumer<Task<T>> done) {
+        Task<T> task = new Task<>();
+        host.env().offload().run(() -> task.result = work.get(), failure -> {
+            task.failure = failure;
+            done.accept(task);
+        });
+    }
+
+    /** Passes the task's result on in an event of the session, or ends the session if the task has failed. */
+    <T> void continueWith(Task<T> task, Consumer<T> then) {
+        session.event(() -> {
+            if (task.failure == null) {
+                then.accept(Objects.requireNonNull(task.result));
+            } else {
+                session.fail(FaultCode.BUSY, "the store cannot be read: " + task.failure.getMessage());
+            }
+        });
+    }
+
+    /** The outcome of work that ran off the loop. */
+    static final class Task<T> {
+        private @Nullable T result;
+        private @Nullable Throwable failure;
+
+        /** Empty if the work has failed. */
+        Optional<T> result() {
+            return Optional.ofNullable(result);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.env.Env;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.image.Token;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.peer.TokenCache;
+import io.ibid.core.sync.shared.InitialSync;
+import io.ibid.core.sync.shared.ProgressiveSync;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
+public final class ReceiverRegistry {
+    private final TokenCache tokens;
+    private final StagingStorage staging;
+    private final InterruptedBackfills interrupted;
+    private final ProgressiveSync progressiveSync;
+    private final StorageBackoff storageBackoff;
+    private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
+
+    /** By sender. There is mostly one session, and two while a link is half open. */
+    private final SortedMap<StoreId, List<SessionContext>> sessions = new TreeMap<>();
+
+    /** The sender of each write in flight. A write may outlast its session. */
+    private final List<StoreId> writing = new ArrayList<>();
+
+    private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
+
+    public ReceiverRegistry(Env env, SyncConfig config, TokenCache tokens, ProgressiveSync progressiveSync) {
+        this.tokens = tokens;
+        this.progressiveSync = progressiveSync;
+        this.staging = new StagingStorage(
+                env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
+        this.interrupted = new InterruptedBackfills(env.timers());
+        this.storageBackoff = new StorageBackoff(env.clock());
+    }
+
+    /** At startup: loads the stored resume tokens, and continues the progressive sync that one of them may record. */
+    public void load(SortedMap<StoreId, Token> stored) {
+        stored.forEach((sender, bytes) -> {
+            try {
+                ResumeToken token = ResumeToken.decode(bytes.bytes());
+                tokens.put(sender, token);
+                progressiveSync.restore(sender, token);
+            } catch (MalformedException unreadable) {
+                // The next session with this sender logs it, and starts from the beginning.
+            }
+        });
+    }
+
+    // ---- sessions
+
+    void sessionStarted(StoreId sender, SessionContext session) {
+        sessions.computeIfAbsent(sender, first -> new ArrayList<>(1)).add(session);
+        progressiveSync.onConnected(sender);
+    }
+
+    /**
+     * Keeps the session's backfills for the next one. On a half-open link the next session may have started long ago; then nothing would
+     * resume them, and the sender is not gone.
+     */
+    void sessionEnded(StoreId sender, SessionContext session, List<InterruptedBackfill> backfills) {
+        List<SessionContext> running = sessionsWith(sender);
+        running.remove(session);
+        if (running.isEmpty()) {
+            sessions.remove(sender);
+            backfills.forEach(backfill -> interrupted.keep(sender, backfill));
+            progressiveSync.onDisconnected(sender);
+        } else {
+            backfills.forEach(InterruptedBackfill::discard);
+        }
+    }
+
+    /** From now on only this session receives from the sender. */
+    void endOtherSessions(StoreId sender, SessionContext session) {
+        for (SessionContext other : List.copyOf(sessionsWith(sender))) {
+            if (other != session) {
+                other.fail(FaultCode.DUPLICATE, "the two peers go on over another link");
+            }
+        }
+    }
+
+    private List<SessionContext> sessionsWith(StoreId sender) {
+        return Objects.requireNonNull(sessions.get(sender), "no session with this sender has started");
+    }
+
+    // ---- writes in flight
+
+    void writeStarted(StoreId sender) {
+        writing.add(sender);
+    }
+
+    void writeEnded(StoreId sender) {
+        writing.remove(sender);
+    }
+
+    /** Whether changes of this sender are being committed, for a running or an ended session. */
+    public boolean isApplying(StoreId sender) {
+        return writing.contains(sender);
+    }
+
+    // ---- interrupted backfills
+
+    /** An eviction may remove documents on which interrupted backfills build. */
+    public void onCommit(Commit commit) {
+        if (commit.evicts()) {
+            interrupted.discardAll();
+        }
+    }
+
+    /** Our store has a new id. Senders have omitted what came from the former id, and that may be lost. */
+    public void onStoreRenewed() {
+        tokens.clear();
+        interrupted.discardAll();
+    }
+
+    /** Discards the interrupted backfills from a store that will not connect again. */
+    public void discardBackfillsFrom(StoreId sender) {
+        interrupted.take(sender).forEach(InterruptedBackfill::discard);
+    }
+
+    InterruptedBackfills interrupted() {
+        return interrupted;
+    }
+
+    // ---- queries
+
+    /** The queries that some sender has completed. */
+    SortedSet<QueryKey> completeQueries() {
+        return tokens.complete();
+    }
+
+    /** The complete queries without those that a progressive backfill has taken out of causal order. */
+    SortedSet<QueryKey> causallyCompleteQueries() {
+        SortedSet<QueryKey> complete = tokens.complete();
+        complete.removeIf(progressiveSync::includes);
+        return complete;
+    }
+
+    /** Applies to the backfills that start from now on. */
+    public void setInitialSync(InitialSync setting) {
+        initialSync = setting;
+    }
+
+    InitialSync initialSync() {
+        return initialSync;
+    }
+
+    ProgressiveSync progressiveSync() {
+        return progressiveSync;
+    }
+
+    StagingStorage staging() {
+        return staging;
+    }
+
+    StorageBackoff storageBackoff() {
+        return storageBackoff;
+    }
+
+    LazyPush.Group lazyPushGroup() {
+        return lazyPushGroup;
+    }
+}

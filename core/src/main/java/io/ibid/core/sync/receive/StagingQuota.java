@@ -1,0 +1,48 @@
+package io.ibid.core.sync.receive;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts what all sessions of a database have staged, in memory and in the scratch storage, against {@code staging_bytes_max}. Above half
+ * of it only one session's backfills continue: if all continued until the quota is full, none could end. Loop only.
+ */
+final class StagingQuota {
+    private final long bytesMax;
+    private long bytes;
+
+    /** The session whose backfills continue above the half. */
+    private @Nullable Object priority;
+
+    StagingQuota(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    void add(long staged) {
+        bytes += staged;
+    }
+
+    void remove(long discarded) {
+        bytes -= discarded;
+        if (bytes < 0) {
+            throw new AssertionError("staged changes were discarded twice: " + bytes + " bytes are left");
+        }
+    }
+
+    boolean isFull() {
+        return bytes > bytesMax;
+    }
+
+    /** Whether the session's backfills may continue. The first session that asks above the half gets the priority. */
+    boolean tryAdmitBackfill(Object session) {
+        if (bytes <= bytesMax / 2) {
+            return true;
+        }
+        priority = priority == null ? session : priority;
+        return priority.equals(session) && !isFull();
+    }
+
+    /** The session has no backfill any more. */
+    void releasePriority(Object session) {
+        priority = session.equals(priority) ? null : priority;
+    }
+}

@@ -1,0 +1,96 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.env.Offload;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.sync.shared.SyncConfig;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where all sessions of a database stage changes: in memory up to an {@link Allowance} per session, and beyond it in the scratch storage.
+ * Nothing here has to survive a restart, so nothing is fsynced. Loop only, except {@link #snapshot}.
+ */
+final class StagingStorage {
+    private final Storage scratch;
+    private final Offload offload;
+    private final MemoryAccount memory;
+    private final long sessionBytesMax;
+    private final StagingQuota quota;
+
+    private final Queue<Write> writes = new ArrayDeque<>();
+
+    private boolean isWriting;
+    private long lastSegmentId;
+
+    private record Write(Batch batch, Consumer<@Nullable Throwable> done) {}
+
+    StagingStorage(Storage scratch, Offload offload, SyncConfig config, MemoryAccount memory) {
+        this.scratch = scratch;
+        this.offload = offload;
+        this.memory = memory;
+        this.sessionBytesMax = config.stagedBytesInMemoryMax();
+        this.quota = new StagingQuota(config.stagingBytesMax());
+    }
+
+    StagingQuota quota() {
+        return quota;
+    }
+
+    /** Any thread. */
+    Snapshot snapshot() {
+        return scratch.snapshot();
+    }
+
+    long newSegmentId() {
+        return ++lastSegmentId;
+    }
+
+    /** Writes the batch off the loop, after all earlier ones. {@code done} is called on the loop with null or the failure. */
+    void write(Batch batch, Consumer<@Nullable Throwable> done) {
+        writes.add(new Write(batch, done));
+        startNextWrite();
+    }
+
+    private void startNextWrite() {
+        Write write = isWriting ? null : writes.poll();
+        if (write != null) {
+            isWriting = true;
+            offload.run(() -> scratch.write(write.batch), failure -> {
+                isWriting = false;
+                write.done.accept(failure);
+                startNextWrite();
+            });
+        }
+    }
+
+    Allowance newAllowance() {
+        return new Allowance();
+    }
+
+    /** The memory in which one session stages changes: up to its own limit, while the budget of the process lasts. */
+    final class Allowance {
+        private long bytes;
+
+        StagingStorage storage() {
+            return StagingStorage.this;
+        }
+
+        boolean tryReserve(long more) {
+            if (bytes + more > sessionBytesMax || !memory.tryReserve(more)) {
+                return false;
+            }
+            bytes += more;
+            return true;
+        }
+
+        void release(long reserved) {
+            bytes -= reserved;
+            memory.release(reserved);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.sync.peer.ResumeToken;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Submits the staged changes of one session to the writer, one unit or progressive batch at a time, and counts the outcomes. Loop only. */
+final class UnitWriter {
+    private final ReceiveContext context;
+    private final EvictionReporter evictions;
+    private final IncomingSetAside setAside;
+
+    private boolean isBusy;
+    private long lastCommitWallMs;
+    private long causalGaps;
+
+    UnitWriter(ReceiveContext context, EvictionReporter evictions, IncomingSetAside setAside) {
+        this.context = context;
+        this.evictions = evictions;
+        this.setAside = setAside;
+    }
+
+    /** Whether a write is in flight. It may outlast the session. */
+    boolean isBusy() {
+        return isBusy;
+    }
+
+    /**
+     * Copies all that the decision on these segments needs, since the loop runs on while the writer decides.
+     *
+     * @param forgetSeen the last FORGET that the sender had read
+     * @param token stored in the same commit
+     */
+    StagedUnit prepare(List<Segment> segments, long forgetSeen, ResumeToken token) {
+        return new StagedUnit(
+                context.remote(),
+                new AcceptancePolicy(context),
+                segments,
+                evictions.unconfirmedAt(forgetSeen),
+                SidePut.token(context.sender(), token.encode()),
+                setAside.nextReport());
+    }
+
+    /** Calls {@code done} once the outcome is durable and published, even if the session has ended by then. */
+    void submit(StagedUnit unit, Decision decision, Consumer<Decided> done) {
+        if (isBusy) {
+            throw new AssertionError("a second write in flight: " + context.session());
+        }
+        isBusy = true;
+        context.registry().writeStarted(context.sender());
+        context.host().writer().submit(decision, decided -> {
+            isBusy = false;
+            context.registry().writeEnded(context.sender());
+            if (decided instanceof Decided.Committed) {
+                lastCommitWallMs = context.wallMs();
+                causalGaps += unit.causalGaps();
+            }
+            if (isApplied(decided)) {
+                setAside.report(unit.refusals(), unit.report());
+            }
+            done.accept(decided);
+        });
+    }
+
+    static boolean isApplied(Decided decided) {
+        return decided instanceof Decided.Committed || decided instanceof Decided.NothingToDo;
+    }
+
+    long causalGaps() {
+        return causalGaps;
+    }
+
+    long lastCommitWallMs() {
+        return lastCommitWallMs;
+    }
+}

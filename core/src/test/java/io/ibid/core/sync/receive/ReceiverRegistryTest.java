@@ -1,0 +1,130 @@
+package io.ibid.core.sync.receive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.env.Blobs;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Links;
+import io.ibid.core.env.Offload;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.env.Signatures;
+import io.ibid.core.env.Timers;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.TokenCache;
+import io.ibid.core.sync.shared.ProgressiveSync;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReceiverRegistryTest {
+    private static final StoreId SENDER = new StoreId(1, 2);
+
+    private final List<String> calls = new ArrayList<>();
+    private final List<Runnable> runningTimers = new ArrayList<>();
+    private final Timers timers = (delayMs, task) -> {
+        runningTimers.add(task);
+        return () -> runningTimers.remove(task);
+    };
+    private final MemoryAccounts memory = MemoryAccounts.ofHeap(1 << 30);
+    private final ProgressiveSync progressive = new ProgressiveSync(timers, () -> calls.add("progressive sync ended"));
+    private final ReceiverRegistry registry = new ReceiverRegistry(
+            new Env(
+                    recording(Clock.class, "clock"),
+                    recording(Randomness.class, "randomness"),
+                    timers,
+                    recording(Offload.class, "offload"),
+                    recording(Offload.class, "fsync"),
+                    recording(Links.class, "links"),
+                    recording(Signatures.class, "signatures"),
+                    recording(Blobs.class, "blobs"),
+                    new MemoryStorage(),
+                    new MemoryStorage(),
+                    memory),
+            SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false),
+            new TokenCache(),
+            progressive);
+    private final SessionContext older = recording(SessionContext.class, "older");
+    private final SessionContext newer = recording(SessionContext.class, "newer");
+
+    private <T> T recording(Class<T> type, String name) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getName().equals("equals")
+                        ? self == arguments[0]
+                        : calls.add(name + " " + method.getName())));
+    }
+
+    /** A backfill that holds 100 bytes of memory until it is discarded. */
+    private InterruptedBackfill backfill() {
+        Segment segment = new Segment(registry.staging().newAllowance());
+        assertThat(segment.tryAddInMemory(new DocumentKey("cars", DocumentId.of(Value.of("a"))), new byte[100]))
+                .isTrue();
+        return new InterruptedBackfill(
+                new TreeSet<>(), List.of(segment), new Message.Milestone(1, null, 1, 0), Message.NO_TAGS, List.of());
+    }
+
+    private long stagedBytes() {
+        return memory.of(MemoryUse.SYNC_STAGING).usedBytes();
+    }
+
+    /** Two sessions with one sender exist while a link is half open, or when the sender has dialed twice. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_sender_is_gone_only_when_both_of_its_sessions_have_ended(boolean olderFirst) {
+        registry.sessionStarted(SENDER, older);
+        progressive.start(SENDER, List.of());
+        registry.sessionStarted(SENDER, newer);
+
+        registry.sessionEnded(SENDER, olderFirst ? older : newer, List.of(backfill()));
+        assertThat(runningTimers).isEmpty();
+        assertThat(stagedBytes()).isZero();
+
+        registry.sessionEnded(SENDER, olderFirst ? newer : older, List.of());
+        runningTimers.getFirst().run();
+        assertThat(calls).containsExactly("progressive sync ended");
+    }
+
+    @Test
+    void the_session_that_reports_what_is_held_ends_the_other() {
+        registry.sessionStarted(SENDER, older);
+        registry.sessionStarted(SENDER, newer);
+        registry.endOtherSessions(SENDER, newer);
+        assertThat(calls).containsExactly("older fail");
+    }
+
+    /** Otherwise a link that breaks every second would fill the memory with what was staged each time. */
+    @Test
+    void no_timer_holds_a_backfill_that_was_resumed() {
+        InterruptedBackfill backfill = backfill();
+        for (int i = 0; i < 100; i++) {
+            registry.interrupted().keep(SENDER, backfill);
+            assertThat(registry.interrupted().take(SENDER)).containsExactly(backfill);
+        }
+        assertThat(runningTimers).isEmpty();
+        assertThat(stagedBytes()).isEqualTo(100);
+    }
+
+    @Test
+    void a_backfill_that_is_not_resumed_is_discarded_after_a_day() {
+        registry.interrupted().keep(SENDER, backfill());
+        runningTimers.getFirst().run();
+        assertThat(stagedBytes()).isZero();
+        assertThat(registry.interrupted().take(SENDER)).isEmpty();
+    }
+}

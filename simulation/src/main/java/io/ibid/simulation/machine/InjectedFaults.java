@@ -1,0 +1,267 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.wire.Message;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Breaks a rule of sync from the outside, for the ablation switches that the production code does not know. It wraps the messages, the writer
+ * and the permissions of one process. One thread.
+ */
+final class InjectedFaults implements Interceptor {
+    private final Ablation ablation;
+    private final Timers timers;
+    private final Writer writer;
+
+    /** The store at the other end of each session. */
+    private final IdentityHashMap<SessionContext, StoreId> senders = new IdentityHashMap<>();
+
+    /** The versions that have arrived on backfill lanes. */
+    private final Set<Version> backfilled = new HashSet<>();
+
+    private record Version(StoreId sender, DocumentKey key, VersionVector vector) {}
+
+    InjectedFaults(Ablation ablation, Timers timers, Writer writer) {
+        this.ablation = ablation;
+        this.timers = timers;
+        this.writer = writer;
+    }
+
+    /** NOPERM and NOWRITE: remote peers may read, or write, every document. */
+    static Access weaken(Access rules, Ablation ablation) {
+        return ablation.has(Switch.NOPERM) || ablation.has(Switch.NOWRITE) ? new Permissive(rules, ablation) : rules;
+    }
+
+    // ---- messages
+
+    @Override
+    public Message inbound(SessionContext session, Message message) {
+        if (message instanceof Message.Hello hello) {
+            senders.put(session, hello.storeId());
+        }
+        if (!(message instanceof Message.Chunk chunk) || !senders.containsKey(session)) {
+            return message;
+        }
+        StoreId sender = senders.get(session);
+        if (ablation.has(Switch.PROGRESSIVE)) {
+            commitAtOnce(sender, chunk);
+        }
+        if (ablation.has(Switch.SPLITLANE) && chunk.lane() > 0) {
+            chunk.entries()
+                    .forEach(entry -> backfilled.add(
+                            new Version(sender, entry.key(), entry.delta().vv())));
+        }
+        return ablation.has(Switch.LAZYLOST) ? withoutDigests(chunk) : chunk;
+    }
+
+    private void commitAtOnce(StoreId sender, Message.Chunk chunk) {
+        List<IncomingUnit.Staged> entries = chunk.entries().stream()
+                .map(entry -> new IncomingUnit.Staged(entry.key(), entry.delta()))
+                .toList();
+        writer.submit(head -> head.unit(new Part(sender, Reception.ALL, entries)), ignored -> {});
+    }
+
+    /** The receiver acknowledges the unit as if it had the changes that the digests name. */
+    private static Message.Chunk withoutDigests(Message.Chunk chunk) {
+        List<Message.Entry> entries = chunk.entries().stream()
+                .filter(entry -> !entry.delta().isDigest())
+                .toList();
+        return new Message.Chunk(
+                chunk.lane(), chunk.sequence(), chunk.readAt(), chunk.tags(), chunk.length(), entries, chunk.reached());
+    }
+
+    @Override
+    public @Nullable Message outbound(SessionContext session, Message message) {
+        return switch (message) {
+            case Message.Forget forget when ablation.has(Switch.NOFORGET) -> null;
+            case Message.Resume resume
+            when ablation.has(Switch.NOFORGET) -> with(resume, List.of(), resume.unfinished());
+            case Message.Resume resume when ablation.has(Switch.NEEDLOST) -> withoutNeeded(resume);
+            default -> message;
+        };
+    }
+
+    private static Message.Resume withoutNeeded(Message.Resume resume) {
+        List<Message.Unfinished> backfills = resume.unfinished().stream()
+                .map(backfill ->
+                        new Message.Unfinished(backfill.queries(), backfill.reached(), backfill.tags(), List.of()))
+                .toList();
+        return with(resume, resume.forgotten(), backfills);
+    }
+
+    private static Message.Resume with(
+            Message.Resume resume, List<DocumentKey> evicted, List<Message.Unfinished> backfills) {
+        return new Message.Resume(
+                resume.storeId(), resume.commit(), resume.chain(), resume.queries(), resume.tags(), evicted, backfills);
+    }
+
+    // ---- writes
+
+    @Override
+    public Writer wrap(Writer real) {
+        if (ablation.has(Switch.EARLYACK)) {
+            return this::reportBeforeFsync;
+        } else if (ablation.has(Switch.TOKENAHEAD)) {
+            return inTwoCommits((head, unit) -> head.beside(unit.sidePuts()));
+        } else if (ablation.has(Switch.HALFUNIT)) {
+            return inTwoCommits((head, unit) -> head.unit(part(unit, (position, entry) -> position % 2 == 1)));
+        } else if (ablation.has(Switch.SPLITLANE)) {
+            return inTwoCommits((head, unit) ->
+                    head.unit(part(unit, (position, entry) -> wasBackfilled(unit.supplier(), entry))));
+        }
+        return real;
+    }
+
+    /** Reports a unit as durable as soon as it is written, so that the receiver acknowledges it before the fsync. */
+    private void reportBeforeFsync(Decision decision, Consumer<Decided> done) {
+        AtomicBoolean isReported = new AtomicBoolean();
+        Consumer<Decided> once = decided -> {
+            if (!isReported.getAndSet(true)) {
+                done.accept(decided);
+            }
+        };
+        writer.submit(
+                head -> {
+                    Proposal proposal = decision.decide(head);
+                    if (proposal instanceof Change.Unit unit && unit.makesCommit()) {
+                        Decided early = new Decided.NothingToDo(head.commitId());
+                        timers.after(0, () -> once.accept(early));
+                    }
+                    return proposal;
+                },
+                once);
+    }
+
+    /** A writer that makes a first part of each unit durable on its own, and the whole unit after that. */
+    private Writer inTwoCommits(BiFunction<Head, IncomingUnit, Proposal> firstPart) {
+        return (decision, done) -> {
+            AtomicBoolean isSplit = new AtomicBoolean();
+            writer.submit(
+                    head -> {
+                        Proposal proposal = decision.decide(head);
+                        if (proposal instanceof Change.Unit whole && whole.makesCommit()) {
+                            isSplit.set(true);
+                            return firstPart.apply(head, whole.unit());
+                        }
+                        return proposal;
+                    },
+                    decided -> {
+                        if (isSplit.get()) {
+                            writer.submit(decision, done);
+                        } else {
+                            done.accept(decided);
+                        }
+                    });
+        };
+    }
+
+    private static Part part(IncomingUnit whole, BiPredicate<Integer, IncomingUnit.Staged> isIncluded) {
+        List<IncomingUnit.Staged> entries = new ArrayList<>();
+        try (IncomingUnit.Deltas deltas = whole.open()) {
+            int position = 0;
+            for (IncomingUnit.Staged entry = deltas.next(); entry != null; entry = deltas.next()) {
+                if (isIncluded.test(position++, entry)) {
+                    entries.add(entry);
+                }
+            }
+        }
+        return new Part(whole.supplier(), whole.reception(), entries);
+    }
+
+    private boolean wasBackfilled(StoreId sender, IncomingUnit.Staged entry) {
+        return backfilled.contains(
+                new Version(sender, entry.key(), entry.delta().vv()));
+    }
+
+    /** Some entries of a unit, without its resume token. */
+    private record Part(StoreId supplier, Reception reception, List<Staged> entries) implements IncomingUnit {
+        @Override
+        public List<SidePut> sidePuts() {
+            return List.of();
+        }
+
+        @Override
+        public Deltas open() {
+            Iterator<Staged> rest = entries.iterator();
+            return new Deltas() {
+                @Override
+                public @Nullable Staged next() {
+                    return rest.hasNext() ? rest.next() : null;
+                }
+
+                @Override
+                public Staged again(int position) {
+                    return entries.get(position);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+
+    // ---- permissions
+
+    private record Permissive(Access rules, Ablation ablation) implements Access {
+        @Override
+        public boolean mayRead(RemotePeer remote, DocumentKey key) {
+            return ablation.has(Switch.NOPERM) || rules.mayRead(remote, key);
+        }
+
+        @Override
+        public boolean mayWrite(RemotePeer remote, DocumentKey key) {
+            return ablation.has(Switch.NOWRITE) || rules.mayWrite(remote, key);
+        }
+
+        @Override
+        public boolean isInScope(RemotePeer remote, String collection) {
+            return rules.isInScope(remote, collection);
+        }
+
+        @Override
+        public SortedSet<String> scopedCollections() {
+            return rules.scopedCollections();
+        }
+
+        @Override
+        public SortedMap<String, Long> readRules(RemotePeer remote) {
+            return rules.readRules(remote);
+        }
+
+        @Override
+        public @Nullable Predicate<DocumentKey> own() {
+            return rules.own();
+        }
+    }
+}
