@@ -126,7 +126,7 @@ public final class Exporter {
             case BINARY -> "is binary, and is written as a Base64 text";
             case ATTACHMENT -> "is an attachment, and is written without its content";
         };
-        warnings.add("the field " + field.name() + " " + loss + "; an export to a file named *.ibid loses nothing");
+        warnings.add("the field " + field.name() + " " + loss + "; an export to a file named *.ibid keeps it");
     }
 
     private void writeArchive(Writer out) throws IOException {

@@ -86,7 +86,7 @@ public final class Importer {
         } catch (CommandFailure refusal) {
             throw refusal.exitCode() == CommandFailure.USAGE
                     ? refusal
-                    : CommandFailure.failure(refusal.getMessage() + "\nNothing was imported.");
+                    : CommandFailure.failure(refusal.getMessage() + ". Nothing was imported.");
         } finally {
             warnings.print(feedback.err());
         }

@@ -132,6 +132,11 @@ class ExportTest {
     }
 
     @Test
+    void a_system_collection_is_exported_like_any_other() {
+        assertThat(db.export("system:dual", "dual.jsonl")).content().isEqualTo("{\"_id\":\"dual\"}\n");
+    }
+
+    @Test
     void a_format_that_cannot_be_written_is_refused() {
         assertThatThrownBy(() -> db.export("c", "c.xlsx")).hasMessageContaining("CSV");
         assertThatThrownBy(() -> db.export(null, "all.csv")).hasMessageContaining(".ibid");

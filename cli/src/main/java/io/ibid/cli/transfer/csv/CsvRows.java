@@ -91,7 +91,7 @@ final class CsvRows implements AutoCloseable {
         return file.failure(
                 line,
                 problem.contains("buffer size")
-                        ? RecordLimit.problem() + "; is a closing quote missing?"
+                        ? RecordLimit.problem() + "; look for a missing closing quote"
                         : PLACE.matcher(problem).replaceFirst(""));
     }
 
