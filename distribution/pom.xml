@@ -78,13 +78,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- All tests of the archives are slow. -->
-      <id>quick</id>
-      <activation><property><name>ibid.quick</name></property></activation>
-      <properties><assembly.skipAssembly>true</assembly.skipAssembly><exec.skip>true</exec.skip></properties>
-    </profile>
-  </profiles>
 </project>

@@ -30,17 +30,23 @@ public final class Console {
 
     /** Whether stderr is a terminal, so that a line of progress may rewrite itself there. */
     public static boolean showsProgress() {
-        return Boolean.getBoolean("ibid.progress");
+        return Boolean.getBoolean("ibid.progress") || detectsTerminal();
     }
 
     /** Whether somebody sits at a terminal that both stdin and stdout are. */
     public static boolean isInteractive() {
-        return Boolean.getBoolean("ibid.interactive");
+        return Boolean.getBoolean("ibid.interactive") || detectsTerminal();
+    }
+
+    /** The launcher for Windows cannot test its streams. It selects the JDK's basic console, which exists only at a terminal. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean detectsTerminal() {
+        return Boolean.getBoolean("ibid.detectTerminal") && System.console() != null;
     }
 
     /** Whether stdout is a terminal, and not a file or a pipe. */
     public static boolean printsToTerminal() {
-        return columns() != Integer.MAX_VALUE || UnixFileType.DEVICE.isTypeOf(StandardOutput.PATH);
+        return columns() != Integer.MAX_VALUE || UnixFileType.DEVICE.isTypeOf(StandardOutput.PATH) || detectsTerminal();
     }
 
     public static boolean isColourful() {

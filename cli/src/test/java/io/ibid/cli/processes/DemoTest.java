@@ -5,23 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first command that anybody runs. */
+/** Failures of the demo. {@code ArchiveTest} runs a whole one. */
 @Tag("slow")
 class DemoTest {
     @TempDir
     private Path folder;
-
-    @Test
-    void a_server_and_three_peers_agree_after_all_that_happens_to_them() throws Exception {
-        Child.Ended demo = Child.run(folder, Duration.ofMinutes(5), "demo", "--once");
-        assertThat(demo.code()).as(demo.out() + demo.err()).isZero();
-        assertThat(demo.out()).contains("All agree");
-    }
 
     @Test
     void a_server_that_cannot_start_is_named_with_its_reason() throws Exception {
