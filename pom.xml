@@ -284,7 +284,7 @@
     <profile>
       <!-- ./ibid install -->
       <id>libraries</id>
-      <modules><module>rocksdb</module></modules>
+      <modules><module>kotlin</module><module>rocksdb</module></modules>
       <build>
         <plugins>
           <plugin>

@@ -61,5 +61,27 @@
       <activation><property><name>ibid.quick</name></property></activation>
       <properties><maven.test.skip>true</maven.test.skip></properties>
     </profile>
+    <profile>
+      <!-- Javadoc cannot read Kotlin, and Maven Central requires a jar with that classifier. It holds the manual's page. -->
+      <id>libraries</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>manual</id>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.basedir}/../docs</classesDirectory>
+                  <includes><include>kotlin.md</include></includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
