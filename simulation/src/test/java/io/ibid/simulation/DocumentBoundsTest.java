@@ -12,7 +12,7 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
@@ -165,7 +165,7 @@ class DocumentBoundsTest extends SessionScene {
         List<Integer> sizes = new ArrayList<>();
         for (Lab.Sent frame : lab.sent) {
             for (Message message : frame.messages()) {
-                if (message instanceof Message.Recon recon && recon.step() instanceof Reconciling.Want want) {
+                if (message instanceof Message.Recon recon && recon.step() instanceof ReconStep.Want want) {
                     want.documents().forEach(wanted -> sizes.add(wanted.vector().size()));
                 }
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
-import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -44,11 +44,11 @@ class HeldTest extends SessionScene {
         lab.write(peer, t -> Lab.set(t, "cars", id, "color", color));
     }
 
-    private List<Holding> said() {
+    private List<HeldStep> said() {
         return lab.sent.stream()
                 .flatMap(frame -> frame.messages().stream())
                 .filter(message -> message instanceof Message.Held)
-                .map(message -> ((Message.Held) message).holding())
+                .map(message -> ((Message.Held) message).step())
                 .toList();
     }
 
@@ -191,7 +191,7 @@ class HeldTest extends SessionScene {
     void a_few_documents_are_named_in_a_filter() {
         manyCars(100, 2_000);
         deviceBack();
-        assertThat(said()).hasExactlyElementsOfTypes(Holding.Ask.class, Holding.Filter.class);
+        assertThat(said()).hasExactlyElementsOfTypes(HeldStep.Ask.class, HeldStep.Filter.class);
         assertThat(heldBytes()).isLessThan(100 * 10 / 8 + 60);
         assertThat(received()).contains("cars/b0").hasSizeLessThan(30);
         assertThat(color("b0")).isEqualTo("red");
@@ -204,7 +204,7 @@ class HeldTest extends SessionScene {
         deviceBack();
         assertThat(said())
                 .hasExactlyElementsOfTypes(
-                        Holding.Ask.class, Holding.ListPlease.class, Holding.Listing.class, Holding.Hits.class);
+                        HeldStep.Ask.class, HeldStep.ListRequest.class, HeldStep.Listing.class, HeldStep.Hits.class);
         assertThat(heldBytes()).isLessThan(21 * 8 + 80);
         assertThat(received()).containsExactly("cars/b0");
         assertThat(color("b0")).isEqualTo("red");
@@ -215,7 +215,7 @@ class HeldTest extends SessionScene {
         manyCars(100, 12_000);
         deviceBack();
         lab.run(5_000);
-        assertThat(said()).hasExactlyElementsOfTypes(Holding.Ask.class, Holding.Filter.class);
+        assertThat(said()).hasExactlyElementsOfTypes(HeldStep.Ask.class, HeldStep.Filter.class);
         assertThat(color("b0")).isEqualTo("red");
     }
 
@@ -225,7 +225,7 @@ class HeldTest extends SessionScene {
         manyCars(70_000, 25_000);
         deviceBack();
         lab.run(10_000);
-        assertThat(said().stream().filter(holding -> holding instanceof Holding.Ask))
+        assertThat(said().stream().filter(holding -> holding instanceof HeldStep.Ask))
                 .hasSize(3);
         assertThat(received()).containsExactly("cars/b0");
         assertThat(color("b0")).isEqualTo("red");

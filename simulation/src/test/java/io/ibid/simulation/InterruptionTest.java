@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
@@ -68,7 +68,7 @@ class InterruptionTest extends SessionScene {
     }
 
     private static boolean isRanges(Message message) {
-        return message instanceof Message.Recon recon && recon.step() instanceof Reconciling.Ranges;
+        return message instanceof Message.Recon recon && recon.step() instanceof ReconStep.Ranges;
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -50,7 +50,7 @@ class ReconcileTest extends SessionScene {
         return lab.sent.stream().flatMap(frame -> frame.messages().stream());
     }
 
-    private List<Reconciling> steps() {
+    private List<ReconStep> steps() {
         return messages()
                 .filter(message -> message instanceof Message.Recon)
                 .map(message -> ((Message.Recon) message).step())
@@ -81,7 +81,7 @@ class ReconcileTest extends SessionScene {
                     FrameWriter alone = new FrameWriter(0);
                     int empty = alone.size();
                     alone.add(recon);
-                    boolean isAnswer = recon.step() instanceof Reconciling.Equal;
+                    boolean isAnswer = recon.step() instanceof ReconStep.Equal;
                     bytes.merge(isAnswer ? frame.to() : frame.from(), alone.size() - empty, Integer::sum);
                 }
             }
@@ -96,10 +96,7 @@ class ReconcileTest extends SessionScene {
         assertThat(entries()).isEmpty();
         assertThat(steps())
                 .hasExactlyElementsOfTypes(
-                        Reconciling.Open.class,
-                        Reconciling.Open.class,
-                        Reconciling.Equal.class,
-                        Reconciling.Equal.class);
+                        ReconStep.Open.class, ReconStep.Open.class, ReconStep.Equal.class, ReconStep.Equal.class);
         assertThat(bytesPerQuery())
                 .hasSize(2)
                 .allSatisfy(bytes -> assertThat(bytes).isLessThanOrEqualTo(28));
@@ -138,8 +135,8 @@ class ReconcileTest extends SessionScene {
         lab.sent.clear();
         lab.start(friend, List.of(device), CARS);
         lab.run(1_000);
-        assertThat(steps()).contains(new Reconciling.Open(Fingerprint.EMPTY));
-        assertThat(steps()).noneMatch(step -> step instanceof Reconciling.Ranges);
+        assertThat(steps()).contains(new ReconStep.Open(Fingerprint.EMPTY));
+        assertThat(steps()).noneMatch(step -> step instanceof ReconStep.Ranges);
         assertThat(Lab.field(friend, "cars", "id-100049", "field0")).isNotEqualTo("nothing");
     }
 

@@ -3,7 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.FrameReader;
-import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -52,7 +52,7 @@ class RecordedSessionTest extends SessionScene {
         for (String name : KEPT) {
             told(recorded(name).lines().filter(line -> !line.startsWith(" ")).toList());
         }
-        for (Class<?> sealed : List.of(Message.class, Holding.class)) {
+        for (Class<?> sealed : List.of(Message.class, HeldStep.class)) {
             assertThat(sealed.getPermittedSubclasses())
                     .extracting(Class::getSimpleName)
                     .isSubsetOf(kinds);
@@ -225,7 +225,7 @@ class RecordedSessionTest extends SessionScene {
                                             ? "digest"
                                             : entry.delta().slots());
                 }
-                yield entries + told(chunk.reached());
+                yield entries + told(chunk.checkpoint());
             }
             case Message.Subs subs -> {
                 StringBuilder queries = new StringBuilder("SUBS " + subs.revision());
@@ -235,7 +235,7 @@ class RecordedSessionTest extends SessionScene {
             }
             case Message.Resume resume -> {
                 StringBuilder places = new StringBuilder("RESUME at " + resume.commit() + " of " + resume.queries());
-                resume.unfinished().forEach(download -> places.append(told(download.reached())));
+                resume.backfills().forEach(download -> places.append(told(download.checkpoint())));
                 yield places.toString();
             }
             case Message.Cut cut -> "CUT " + cut.commit() + " after " + cut.sequence() + " for " + cut.revision();
@@ -260,8 +260,8 @@ class RecordedSessionTest extends SessionScene {
                 yield "RECON " + recon.query() + " " + inRecordedNames(recon.step());
             }
             case Message.Held held -> {
-                kinds.add(held.holding().getClass().getSimpleName());
-                yield "HELD " + held.collection() + " " + held.holding();
+                kinds.add(held.step().getClass().getSimpleName());
+                yield "HELD " + held.collection() + " " + inRecordedNames(held.step());
             }
             default -> message.label();
         };
@@ -269,10 +269,14 @@ class RecordedSessionTest extends SessionScene {
 
     /** The recordings hold the {@code toString} of records, some of which were renamed since. */
     private static String inRecordedNames(Object step) {
-        return step.toString().replace("SortKey[", "Place[").replace("Item[key=", "Item[place=");
+        return step.toString()
+                .replace("SortKey[", "Place[")
+                .replace("Item[key=", "Item[place=")
+                .replace("Hits[indexes=", "Hits[places=")
+                .replace("ListRequest[", "ListPlease[");
     }
 
-    private static String told(Message.@Nullable Milestone reached) {
+    private static String told(Message.@Nullable Checkpoint reached) {
         return reached == null
                 ? ""
                 : " up to " + reached.commit() + " "

@@ -345,7 +345,7 @@ class SyncThresholdTest extends SessionScene {
 
         assertThat(lab.sent.stream().flatMap(frame -> frame.messages().stream()))
                 .noneMatch(message -> message instanceof Message.Resume resume
-                        && !resume.unfinished().isEmpty());
+                        && !resume.backfills().isEmpty());
         assertThat(Lab.knows(device, "cars", "id-100000")).isTrue();
     }
 

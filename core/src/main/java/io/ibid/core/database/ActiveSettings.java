@@ -44,9 +44,9 @@ final class ActiveSettings {
     void apply() {
         ParameterValues values = parameters.current();
         sync.restrictTo(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));
-        sync.tombstones().keepFor(DatabaseConfig.tombstoneHours(values));
+        sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
-        sync.show(InitialSync.of(values));
+        sync.setInitialSync(InitialSync.of(values));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
         sync.status()
                 .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));

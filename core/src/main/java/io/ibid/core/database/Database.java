@@ -91,7 +91,7 @@ public final class Database {
         this.presence = new Presence(config.sync().peerKey(), config.sync().isServer(), env);
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
-        List.of(attachments, presence, remoteQueries).forEach(sync::add);
+        List.of(attachments, presence, remoteQueries).forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();

@@ -49,7 +49,7 @@ final class Housekeeping {
                     StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.value() / DAY_MS);
             return;
         }
-        database.sync().forgetPartners(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
+        database.sync().expirePeers(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
         if (!isPurging) {
             isPurging = true;
             step(reaper());
@@ -59,11 +59,11 @@ final class Housekeeping {
     /** A scan with the current settings. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
-        return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsToldUpTo);
+        return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsReportedUpTo);
     }
 
     private void step(Reaper reaper) {
-        Reaper.Guard guard = database.sync().forgettable();
+        Reaper.Guard guard = database.sync().purgeHorizon();
         database.writer().submit(head -> reaper.step(head, guard), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 LOG.warn("Purging expired tombstones failed and is retried at the next run: {}", cause.getMessage());

@@ -90,7 +90,7 @@ public final class SmallPeerInfo {
 
     private void look() {
         PeerDescription self = isEnabled ? presence.description() : null;
-        database.sync().subscriptions().wantOfServers(self == null ? null : own);
+        database.sync().subscriptions().setServerQuery(self == null ? null : own);
         Told now = self != null && presence.graph().hasServer() ? new Told(self, metadata) : null;
         if (!Objects.equals(now, told)) {
             told = now;

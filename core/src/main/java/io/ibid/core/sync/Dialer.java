@@ -128,7 +128,7 @@ final class Dialer implements Links.Dialler {
     public Link.Handler connected(Link link) {
         Session session = newSession.apply(link);
         if (phase instanceof Stopped) {
-            session.disconnect("not wanted any more");
+            session.disconnect("the address is no longer dialed");
         } else {
             transitionTo(new Connected(session));
         }

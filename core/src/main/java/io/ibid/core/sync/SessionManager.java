@@ -89,7 +89,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
         if (!isRunning) {
             isRunning = true;
             dialers.values().forEach(Dialer::dial);
-            host.changed();
+            host.refreshStatus();
         }
     }
 
@@ -103,7 +103,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
                 dialer.stop("the peer is stopping");
             }
             host.peers().save();
-            host.changed();
+            host.refreshStatus();
         }
     }
 
@@ -113,7 +113,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
             dialers.put(address, dialer);
             if (isRunning) {
                 dialer.dial();
-                host.changed();
+                host.refreshStatus();
             }
         }
     }
@@ -121,14 +121,14 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     void removeAddress(String address) {
         Dialer dialer = dialers.remove(address);
         if (dialer != null) {
-            dialer.stop("no longer wanted");
-            host.changed();
+            dialer.stop("the address was removed");
+            host.refreshStatus();
         }
     }
 
     private Dialer newDialer(String address) {
         ReconnectBackoff backoff = new ReconnectBackoff(host.env(), () -> retryIntervalMs);
-        return new Dialer(host.env(), address, backoff, this::newSession, host::changed);
+        return new Dialer(host.env(), address, backoff, this::newSession, host::refreshStatus);
     }
 
     Session accept(Link link) {
@@ -211,7 +211,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     @Override
     public void onClosed(Session session, String reason) {
         sessions.remove(session);
-        host.changed();
+        host.refreshStatus();
         if (session.wasOpened()) {
             recordProgress(session);
         }
@@ -239,7 +239,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     private void setLastError(Session session, String error) {
         RemotePeer remote = session.remote();
         if (remote != null) {
-            host.blamed(remote, error);
+            host.reportError(remote, error);
         }
     }
 

@@ -96,7 +96,7 @@ public final class SyncEngine {
     // ---- connections
 
     /** Adds a side channel to the sessions that start from now on. */
-    public void add(SideChannel channel) {
+    public void addSideChannel(SideChannel channel) {
         sessions.addSideChannel(channel);
     }
 
@@ -127,7 +127,7 @@ public final class SyncEngine {
     }
 
     /** Starts a session on a connection that a remote peer has dialed. */
-    public Link.Handler accepted(Link link) {
+    public Link.Handler accept(Link link) {
         return sessions.accept(link);
     }
 
@@ -148,7 +148,7 @@ public final class SyncEngine {
     }
 
     /** Sets whether later initial syncs become visible progressively. */
-    public void show(InitialSync mode) {
+    public void setInitialSync(InitialSync mode) {
         receivers.setInitialSync(mode);
     }
 
@@ -164,7 +164,7 @@ public final class SyncEngine {
     }
 
     private void onSubscriptionsChanged() {
-        if (!host.subscriptions().wanted().isEmpty()) {
+        if (!host.subscriptions().queries().isEmpty()) {
             host.deliveries().expectRemotePeer();
         }
         sessions.all().forEach(Session::onSubscriptionsChanged);
@@ -196,12 +196,12 @@ public final class SyncEngine {
     // ---- housekeeping
 
     /** Returns which tombstones the remote peers no longer need, as of now. */
-    public Reaper.Guard forgettable() {
+    public Reaper.Guard purgeHorizon() {
         return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes(), host.ablation());
     }
 
     /** Expires the remote peers that have had no session for so long. */
-    public void forgetPartners(long retentionMs) {
+    public void expirePeers(long retentionMs) {
         sessions.markPeersSeen();
         host.peers().expire(retentionMs);
         host.deliveries().expire(retentionMs);

@@ -13,7 +13,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -85,13 +85,13 @@ final class HostilePartner implements AutoCloseable {
     HostilePartner open() throws IOException {
         greet();
         Message.Query all = new Message.Query(
-                1, "SELECT * FROM `" + HostilePeersTest.COLLECTION + "`", Value.Struct.EMPTY, Message.Place.NONE);
+                1, "SELECT * FROM `" + HostilePeersTest.COLLECTION + "`", Value.Struct.EMPTY, Message.Position.NONE);
         say(new Message.Subs(1, List.of(all), List.of()));
         say(new Message.Resume(storeId, 0, 0, List.of(), Message.NO_TAGS, List.of()));
         Message.Subs theirs = await(Message.Subs.class);
         say(new Message.ResumeOk(theirs.revision(), 0, List.of(), List.of(), 0, 0, 0));
         await(Message.ResumeOk.class);
-        say(new Message.Recon(1, new Reconciling.Plain())); // it has nothing to compare
+        say(new Message.Recon(1, new ReconStep.Plain())); // it has nothing to compare
         return this;
     }
 

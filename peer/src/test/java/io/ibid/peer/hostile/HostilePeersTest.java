@@ -218,8 +218,8 @@ class HostilePeersTest {
     @Test
     void a_storm_of_needs_ends_the_session() throws Exception {
         try (HostilePartner partner = hostile(8).open()) {
-            List<Message.Wanted> wanted =
-                    List.of(new Message.Wanted(HostilePartner.document("proof-1"), VersionVector.EMPTY));
+            List<Message.NeededDocument> wanted =
+                    List.of(new Message.NeededDocument(HostilePartner.document("proof-1"), VersionVector.EMPTY));
             for (int i = 0; i < 8; i++) {
                 partner.await(Message.Cut.class);
                 partner.say(new Message.Need(wanted));
@@ -240,9 +240,10 @@ class HostilePeersTest {
                     assertThat(cut).hasMessageContaining("NEED");
                     isCut = true;
                 }
-                List<Message.Wanted> wanted = new ArrayList<>();
+                List<Message.NeededDocument> wanted = new ArrayList<>();
                 for (int i = 0; i < 10_000; i++) {
-                    wanted.add(new Message.Wanted(HostilePartner.document("made-up-" + number++), VersionVector.EMPTY));
+                    wanted.add(new Message.NeededDocument(
+                            HostilePartner.document("made-up-" + number++), VersionVector.EMPTY));
                 }
                 partner.say(new Message.Need(wanted));
                 assertThat(number).as("documents needed").isLessThan(400_000);

@@ -98,7 +98,13 @@ final class InjectedFaults implements Interceptor {
                 .filter(entry -> !entry.delta().isDigest())
                 .toList();
         return new Message.Chunk(
-                chunk.lane(), chunk.sequence(), chunk.readAt(), chunk.tags(), chunk.length(), entries, chunk.reached());
+                chunk.lane(),
+                chunk.sequence(),
+                chunk.readAt(),
+                chunk.tags(),
+                chunk.length(),
+                entries,
+                chunk.checkpoint());
     }
 
     @Override
@@ -106,22 +112,22 @@ final class InjectedFaults implements Interceptor {
         return switch (message) {
             case Message.Forget forget when ablation.has(Switch.NOFORGET) -> null;
             case Message.Resume resume
-            when ablation.has(Switch.NOFORGET) -> with(resume, List.of(), resume.unfinished());
+            when ablation.has(Switch.NOFORGET) -> with(resume, List.of(), resume.backfills());
             case Message.Resume resume when ablation.has(Switch.NEEDLOST) -> withoutNeeded(resume);
             default -> message;
         };
     }
 
     private static Message.Resume withoutNeeded(Message.Resume resume) {
-        List<Message.Unfinished> backfills = resume.unfinished().stream()
-                .map(backfill ->
-                        new Message.Unfinished(backfill.queries(), backfill.reached(), backfill.tags(), List.of()))
+        List<Message.BackfillOffer> backfills = resume.backfills().stream()
+                .map(backfill -> new Message.BackfillOffer(
+                        backfill.queries(), backfill.checkpoint(), backfill.tags(), List.of()))
                 .toList();
-        return with(resume, resume.forgotten(), backfills);
+        return with(resume, resume.evicted(), backfills);
     }
 
     private static Message.Resume with(
-            Message.Resume resume, List<DocumentKey> evicted, List<Message.Unfinished> backfills) {
+            Message.Resume resume, List<DocumentKey> evicted, List<Message.BackfillOffer> backfills) {
         return new Message.Resume(
                 resume.storeId(), resume.commit(), resume.chain(), resume.queries(), resume.tags(), evicted, backfills);
     }

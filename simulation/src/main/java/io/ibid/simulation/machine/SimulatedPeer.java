@@ -291,7 +291,7 @@ public final class SimulatedPeer {
 
         @Override
         public Link.Handler accepted(Link link) {
-            return database.sync().accepted(link);
+            return database.sync().accept(link);
         }
 
         @Override

@@ -20,12 +20,12 @@ public record RemotePeer(
     }
 
     /** Whether it accepts backfills on lanes of their own. */
-    public boolean takesLanes() {
+    public boolean supportsLanes() {
         return has(Message.Hello.LANES);
     }
 
     /** Whether it can be asked to send digests instead of changes. */
-    public boolean canBeLazy() {
+    public boolean supportsLazyPush() {
         return has(Message.Hello.LAZY);
     }
 
@@ -35,7 +35,7 @@ public record RemotePeer(
     }
 
     /** Whether it reads entries with any number of actors and dots. */
-    public boolean takesLargeVectors() {
+    public boolean supportsLargeVectors() {
         return has(Message.Hello.LARGE_VECTORS);
     }
 

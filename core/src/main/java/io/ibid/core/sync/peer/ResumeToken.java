@@ -37,21 +37,21 @@ public record ResumeToken(
         long asOf,
         SortedSet<QueryKey> complete,
         SortedMap<String, Long> tags,
-        SortedMap<QueryKey, Mark> parked,
+        SortedMap<QueryKey, ParkedPosition> parked,
         long comparedMs,
         @Nullable Partial partial) {
     /**
      * A backfill of which a part is already applied.
      *
-     * @param reached where it resumes after an interruption; null if it must start again
+     * @param checkpoint where it resumes after an interruption; null if it must start again
      * @param tags the sender's filter at that point
      */
     public record Partial(
-            SortedSet<QueryKey> queries, Message.@Nullable Milestone reached, SortedMap<String, Long> tags) {
+            SortedSet<QueryKey> queries, Message.@Nullable Checkpoint checkpoint, SortedMap<String, Long> tags) {
         private @Nullable Partial restrictedTo(SortedSet<QueryKey> wanted) {
             SortedSet<QueryKey> left = new TreeSet<>(queries);
             left.retainAll(wanted);
-            return left.isEmpty() ? null : new Partial(left, reached, tags);
+            return left.isEmpty() ? null : new Partial(left, checkpoint, tags);
         }
     }
 
@@ -61,7 +61,7 @@ public record ResumeToken(
      * @param tag the tag of its collection's filter at the commit
      * @param untilMs the wall time at which it expires
      */
-    public record Mark(long commit, int chain, long tag, long untilMs) {}
+    public record ParkedPosition(long commit, int chain, long tag, long untilMs) {}
 
     private static final int FORMAT = 5;
     private static final int FORMAT_WITHOUT_PARTIAL = 4;
@@ -99,17 +99,17 @@ public record ResumeToken(
         partial.queries().forEach(key -> write(out, key));
         out.varint(partial.tags().size());
         partial.tags().forEach((collection, tag) -> out.text(collection).fixed64(tag));
-        Message.Milestone reached = partial.reached();
-        DocumentKey document = reached == null ? null : reached.document();
-        if (reached == null || document == null) {
+        Message.Checkpoint checkpoint = partial.checkpoint();
+        DocumentKey document = checkpoint == null ? null : checkpoint.document();
+        if (checkpoint == null || document == null) {
             return out.u8(0).toByteArray();
         }
         return out.u8(1)
-                .varint(reached.commit())
+                .varint(checkpoint.commit())
                 .text(document.collection())
                 .blob(document.id().bytes())
-                .varint(reached.readAt())
-                .fixed32(reached.chain())
+                .varint(checkpoint.readAt())
+                .fixed32(checkpoint.chain())
                 .toByteArray();
     }
 
@@ -130,10 +130,10 @@ public record ResumeToken(
         long asOf = in.varint();
         SortedSet<QueryKey> complete = readKeys(in);
         SortedMap<String, Long> tags = readTags(in);
-        SortedMap<QueryKey, Mark> parked = new TreeMap<>();
+        SortedMap<QueryKey, ParkedPosition> parked = new TreeMap<>();
         for (int left = in.count(16); left > 0; left--) {
             QueryKey key = readKey(in);
-            parked.put(key, new Mark(in.varint(), in.fixed32(), in.fixed64(), in.varint()));
+            parked.put(key, new ParkedPosition(in.varint(), in.fixed32(), in.fixed64(), in.varint()));
         }
         long comparedMs = format > FORMAT_WITHOUT_COMPARED ? in.varint() : 0;
         Partial partial = format > FORMAT_WITHOUT_PARTIAL && in.u8() == 1 ? readPartial(in) : null;
@@ -144,13 +144,13 @@ public record ResumeToken(
     private static Partial readPartial(ByteReader in) {
         SortedSet<QueryKey> queries = readKeys(in);
         SortedMap<String, Long> tags = readTags(in);
-        Message.Milestone reached = null;
+        Message.Checkpoint checkpoint = null;
         if (in.u8() == 1) {
             long commit = in.varint();
             DocumentKey document = new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
-            reached = new Message.Milestone(commit, document, in.varint(), in.fixed32());
+            checkpoint = new Message.Checkpoint(commit, document, in.varint(), in.fixed32());
         }
-        return new Partial(queries, reached, tags);
+        return new Partial(queries, checkpoint, tags);
     }
 
     private static SortedSet<QueryKey> readKeys(ByteReader in) {
@@ -212,14 +212,14 @@ public record ResumeToken(
                 partial == null ? null : partial.restrictedTo(wanted));
     }
 
-    private SortedMap<QueryKey, Mark> parkAllExcept(SortedSet<QueryKey> nowComplete, long nowMs) {
-        SortedMap<QueryKey, Mark> nowParked = new TreeMap<>(parked);
+    private SortedMap<QueryKey, ParkedPosition> parkAllExcept(SortedSet<QueryKey> nowComplete, long nowMs) {
+        SortedMap<QueryKey, ParkedPosition> nowParked = new TreeMap<>(parked);
         for (QueryKey key : complete) {
             // A server always wants everything.
             if (!nowComplete.contains(key) && !key.isEverything()) {
                 nowParked.put(
                         key,
-                        new Mark(
+                        new ParkedPosition(
                                 commit,
                                 chain,
                                 tags.getOrDefault(key.collection(), 0L),
@@ -238,7 +238,7 @@ public record ResumeToken(
         return nowParked;
     }
 
-    private static QueryKey oldest(SortedMap<QueryKey, Mark> parked) {
+    private static QueryKey oldest(SortedMap<QueryKey, ParkedPosition> parked) {
         return parked.entrySet().stream()
                 .min(Comparator.comparingLong(entry -> entry.getValue().untilMs()))
                 .orElseThrow()
@@ -249,7 +249,7 @@ public record ResumeToken(
     public ResumeToken without(List<String> collections) {
         SortedSet<QueryKey> stillComplete = new TreeSet<>(complete);
         stillComplete.removeIf(key -> collections.contains(key.collection()));
-        SortedMap<QueryKey, Mark> stillParked = new TreeMap<>(parked);
+        SortedMap<QueryKey, ParkedPosition> stillParked = new TreeMap<>(parked);
         stillParked.keySet().removeIf(key -> collections.contains(key.collection()));
         return new ResumeToken(commit, chain, asOf, stillComplete, tags, stillParked, comparedMs, null);
     }
@@ -266,7 +266,7 @@ public record ResumeToken(
     }
 
     /** Records the progress of a progressive initial sync. */
-    public ResumeToken showing(Partial backfill) {
+    public ResumeToken withPartial(Partial backfill) {
         return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, backfill);
     }
 

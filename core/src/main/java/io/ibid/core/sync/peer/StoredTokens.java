@@ -6,7 +6,7 @@ import io.ibid.core.store.image.Token;
 public final class StoredTokens {
     private StoredTokens() {}
 
-    public static long evictionsToldUpTo(Token token) {
+    public static long evictionsReportedUpTo(Token token) {
         return ResumeToken.decode(token.bytes()).asOf();
     }
 }

@@ -61,8 +61,8 @@ public final class Subscriptions {
         }
     }
 
-    /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #wanted}. */
-    public void wantOfServers(@Nullable SubscriptionQuery query) {
+    /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #queries}. */
+    public void setServerQuery(@Nullable SubscriptionQuery query) {
         if (!Objects.equals(query, serverQuery)) {
             serverQuery = query;
             notification.schedule(0);
@@ -70,22 +70,22 @@ public final class Subscriptions {
     }
 
     /** The distinct queries in a fixed order, without those on system collections, which select nothing. */
-    public List<SubscriptionQuery> wanted() {
-        List<SubscriptionQuery> wanted = new ArrayList<>();
+    public List<SubscriptionQuery> queries() {
+        List<SubscriptionQuery> result = new ArrayList<>();
         for (Counted counted : queries.values()) {
             if (!counted.query().isSystem()) {
-                wanted.add(counted.query());
+                result.add(counted.query());
             }
         }
-        return wanted;
+        return result;
     }
 
     /** The queries to send to this remote peer. */
-    public List<SubscriptionQuery> wantedOf(RemotePeer remote) {
-        List<SubscriptionQuery> wanted = wanted();
+    public List<SubscriptionQuery> queriesFor(RemotePeer remote) {
+        List<SubscriptionQuery> result = queries();
         if (serverQuery != null && remote.isServer()) {
-            wanted.add(serverQuery);
+            result.add(serverQuery);
         }
-        return wanted;
+        return result;
     }
 }

@@ -23,7 +23,7 @@ public final class TombstoneTtl {
     }
 
     /** Applies a new {@code tombstone_ttl_hours}. */
-    public void keepFor(long hours) {
+    public void setConfiguredHours(long hours) {
         if (hours != configuredHours) {
             configuredHours = hours;
             warnIfCapped();

@@ -68,7 +68,7 @@ final class BackfillOffers {
             }
         }
         ResumeToken.Partial partial = token == null ? null : token.partial();
-        Message.Milestone checkpoint = partial == null ? null : partial.reached();
+        Message.Checkpoint checkpoint = partial == null ? null : partial.checkpoint();
         if (partial != null && checkpoint != null && mayResume.test(partial.queries()) && offers.isEmpty()) {
             offer(new InterruptedBackfill(partial.queries(), List.of(), checkpoint, partial.tags(), List.of()));
         }
@@ -85,9 +85,9 @@ final class BackfillOffers {
         offers.put(offers.size() + 1, new Offer(backfill, queries.idsOf(backfill.queries())));
     }
 
-    List<Message.Unfinished> forResume() {
+    List<Message.BackfillOffer> forResume() {
         return offers.values().stream()
-                .map(offer -> new Message.Unfinished(
+                .map(offer -> new Message.BackfillOffer(
                         offer.queryIds, offer.backfill.checkpoint(), offer.backfill.tags(), offer.backfill.needed()))
                 .toList();
     }
@@ -95,9 +95,10 @@ final class BackfillOffers {
     /** Returns the backfill that the lane resumes, or null if it starts from the beginning. Discards all other offers for its queries. */
     @Nullable
     InterruptedBackfill takeAccepted(Message.ResumeOk ok) {
-        Offer accepted = offers.remove(ok.unfinished());
-        if (accepted == null && ok.unfinished() > 0) {
-            throw new ProtocolException("RESUME_OK resumes backfill " + ok.unfinished() + ", which was not offered");
+        Offer accepted = offers.remove(ok.resumedBackfill());
+        if (accepted == null && ok.resumedBackfill() > 0) {
+            throw new ProtocolException(
+                    "RESUME_OK resumes backfill " + ok.resumedBackfill() + ", which was not offered");
         }
         for (Iterator<Offer> others = offers.values().iterator(); others.hasNext(); ) {
             Offer other = others.next();

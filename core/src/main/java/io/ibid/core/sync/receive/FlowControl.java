@@ -95,7 +95,7 @@ final class FlowControl {
         String cause = "a unit of more than " + lanes.liveBytes() + " bytes cannot be staged: staging_bytes_max allows "
                 + context.host().config().stagingBytesMax() + " for all remote peers; raise it";
         log.warn("Disconnecting {}: {}", context.remote().peerKey(), cause);
-        context.host().blamed(context.remote(), cause);
+        context.host().reportError(context.remote(), cause);
         context.session().fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
     }
 

@@ -9,7 +9,7 @@ import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.shared.SessionKey;
-import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
@@ -74,7 +74,7 @@ final class HeldResponder {
     }
 
     void on(Message.Held next) {
-        if (next.holding() instanceof Holding.Listing(List<Long> hashes)) {
+        if (next.step() instanceof HeldStep.Listing(List<Long> hashes)) {
             if (!expectsList(next.collection(), hashes.size())) {
                 throw new ProtocolException("HELD with a list that was not requested");
             }
@@ -91,7 +91,7 @@ final class HeldResponder {
 
     private boolean expectsList(String collection, int candidates) {
         return phase == Phase.AWAITING_LIST
-                && new Message.Held(collection, new Holding.Ask(candidates)).equals(request);
+                && new Message.Held(collection, new HeldStep.Ask(candidates)).equals(request);
     }
 
     /** Starts the scan for an open request once all staged changes can be read. */
@@ -108,8 +108,8 @@ final class HeldResponder {
         String collection = open.collection();
         Published snapshot = context.host().published();
         HeldDocuments held = new HeldDocuments(collection, queries.on(collection), snapshot, staged, key.hash());
-        context.scan(snapshot, () -> held.respondTo(open.holding()), response -> {
-            boolean needsList = response instanceof Holding.ListPlease;
+        context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
+            boolean needsList = response instanceof HeldStep.ListRequest;
             phase = phase.transitionTo(needsList ? Phase.AWAITING_LIST : Phase.IDLE, this);
             request = needsList ? open : null;
             context.session().send(new Message.Held(collection, response));
@@ -132,26 +132,26 @@ final class HeldResponder {
             List<Segment> staged,
             ItemHash hash) {
 
-        Holding respondTo(Holding request) {
+        HeldStep respondTo(HeldStep request) {
             return switch (request) {
-                case Holding.Ask(int candidates) -> filterOrListPlease(candidates);
-                case Holding.Listing(List<Long> candidates) -> hits(candidates);
+                case HeldStep.Ask(int candidates) -> filterOrListRequest(candidates);
+                case HeldStep.Listing(List<Long> candidates) -> hits(candidates);
                 default -> throw new AssertionError("not a request: " + request);
             };
         }
 
-        private Holding filterOrListPlease(int candidates) {
+        private HeldStep filterOrListRequest(int candidates) {
             int max = SyncThreshold.HELD_FILTER_ITEMS.cap(HELD_PER_CANDIDATE * candidates + Long.BYTES);
             List<Long> held = new ArrayList<>();
             scanWhile(document -> held.add(document) && held.size() <= max);
             return held.size() > max
-                    ? new Holding.ListPlease()
-                    : new Holding.Filter(HashFilter.of(
+                    ? new HeldStep.ListRequest()
+                    : new HeldStep.Filter(HashFilter.of(
                             held.stream().mapToLong(Long::longValue).toArray(), held.size()));
         }
 
         /** The indexes of the candidates that we hold, ascending. */
-        private Holding hits(List<Long> candidates) {
+        private HeldStep hits(List<Long> candidates) {
             SortedMap<Long, List<Integer>> unseen = new TreeMap<>();
             for (int i = 0; i < candidates.size(); i++) {
                 unseen.computeIfAbsent(candidates.get(i), same -> new ArrayList<>())
@@ -163,7 +163,7 @@ final class HeldResponder {
                 return !unseen.isEmpty();
             });
             hits.sort(null);
-            return new Holding.Hits(hits);
+            return new HeldStep.Hits(hits);
         }
 
         /** Passes the hash of each document to the visitor, until that returns false. */

@@ -122,7 +122,7 @@ final class IncomingSetAside {
                 String text = "refused a change of document " + key.id() + " in " + key.collection()
                         + ", and any like it: " + reason.text();
                 log.warn("{}: {}", context.remote().peerKey(), text);
-                context.host().blamed(context.remote(), text);
+                context.host().reportError(context.remote(), text);
             }
         });
         earlier.add(refusals);

@@ -17,9 +17,9 @@ import java.util.SortedSet;
 record InterruptedBackfill(
         SortedSet<QueryKey> queries,
         List<Segment> segments,
-        Message.Milestone checkpoint,
+        Message.Checkpoint checkpoint,
         SortedMap<String, Long> tags,
-        List<Message.Wanted> needed) {
+        List<Message.NeededDocument> needed) {
 
     void discard() {
         segments.forEach(Segment::discard);

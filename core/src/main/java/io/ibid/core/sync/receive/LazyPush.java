@@ -80,7 +80,7 @@ final class LazyPush {
         hasSentNeed = false;
         if (wasRedundant
                 && mode == Mode.EAGER
-                && context.remote().canBeLazy()
+                && context.remote().supportsLazyPush()
                 && context.monotonicMs() >= eagerUntilMs
                 && group.eager.stream().anyMatch(other -> other != this)) {
             switchTo(Mode.LAZY);

@@ -108,7 +108,8 @@ final class LocalSubscriptions {
             }
             missing.remove(key);
             long id = key.isEverything() ? Message.Query.EVERYTHING : ++lastId;
-            ResumeToken.Mark parked = token == null ? null : token.parked().get(key);
+            ResumeToken.ParkedPosition parked =
+                    token == null ? null : token.parked().get(key);
             into.add(
                     key.isEverything() ? 0 : into.size(),
                     new Subscription(id, key, query, parked != null, revision, Subscription.NEVER));
@@ -117,8 +118,8 @@ final class LocalSubscriptions {
                     query == null ? key.text() : query.canonicalText(),
                     query == null ? key.arguments() : query.arguments(),
                     parked == null
-                            ? Message.Place.NONE
-                            : new Message.Place(parked.commit(), parked.chain(), parked.tag())));
+                            ? Message.Position.NONE
+                            : new Message.Position(parked.commit(), parked.chain(), parked.tag())));
         }
         return added;
     }

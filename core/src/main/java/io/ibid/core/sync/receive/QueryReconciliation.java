@@ -13,7 +13,7 @@ import io.ibid.core.sync.shared.Selection;
 import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -134,11 +134,11 @@ final class QueryReconciliation {
     /** Scans the snapshot, closes it and sends OPEN. Our sender reuses the fingerprint if it needs the same one. */
     void start(Published snapshot, @Nullable UnselectedCopies candidates) {
         long commit = snapshot.commitId();
-        key.walks(selection, commit);
+        key.onScanStarted(selection, commit);
         Supplier<Inventory> scan = () -> new Inventory(
                 selection.items(snapshot, key.hash(), any -> true), candidates != null && candidates.exist(snapshot));
         context.offload(scan, task -> {
-            key.walked(
+            key.onScanEnded(
                     selection,
                     commit,
                     task.result()
@@ -155,7 +155,7 @@ final class QueryReconciliation {
 
     private void open(ItemSet.@Nullable Builder items) {
         if (items == null) {
-            requestAll(new Reconciling.Open(Fingerprint.EMPTY));
+            requestAll(new ReconStep.Open(Fingerprint.EMPTY));
             return;
         }
         Fingerprint own = items.fingerprint();
@@ -164,23 +164,23 @@ final class QueryReconciliation {
             own = new Fingerprint(own.count() + 1, own.high(), own.low() + 1);
         }
         phase = phase.transitionTo(new Phase.Opened(items), this);
-        send(new Reconciling.Open(own));
+        send(new ReconStep.Open(own));
         if (own.count() == 0) {
             finish(null);
         }
     }
 
-    void on(Reconciling step) {
+    void on(ReconStep step) {
         if (!(phase instanceof Phase.Opened || phase instanceof Phase.Narrowing)) {
             throw new ProtocolException("RECON of query " + query + " out of order");
         }
         switch (step) {
-            case Reconciling.Equal equal -> finish(null);
-            case Reconciling.Declined declined -> {
+            case ReconStep.Equal equal -> finish(null);
+            case ReconStep.Declined declined -> {
                 offerSurplus(selection::selects, () -> {});
                 finish(null);
             }
-            case Reconciling.Ranges(List<Range> ranges) -> onRanges(ranges);
+            case ReconStep.Ranges(List<Range> ranges) -> onRanges(ranges);
             default -> throw new AssertionError("not a step of the sender: " + step);
         }
     }
@@ -213,7 +213,7 @@ final class QueryReconciliation {
         if (replies.isEmpty() || isOverLimit) {
             conclude(state, replies.isEmpty());
         } else {
-            send(new Reconciling.Replies(replies));
+            send(new ReconStep.Replies(replies));
         }
     }
 
@@ -232,7 +232,7 @@ final class QueryReconciliation {
                 && !SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
                         state.wanted().size() + departed.size());
         if (!namesAll && purpose != Purpose.ANTI_ENTROPY) {
-            requestAll(new Reconciling.Plain());
+            requestAll(new ReconStep.Plain());
             return;
         }
         phase = phase.transitionTo(new Phase.Concluding(), this);
@@ -283,23 +283,23 @@ final class QueryReconciliation {
     }
 
     private void sendWant(SortedMap<Long, VersionVector> wanted) {
-        List<Reconciling.Wanted> part = new ArrayList<>();
+        List<ReconStep.Wanted> part = new ArrayList<>();
         int bytes = 0;
         for (Map.Entry<Long, VersionVector> entry : wanted.entrySet()) {
-            part.add(new Reconciling.Wanted(entry.getKey(), entry.getValue()));
+            part.add(new ReconStep.Wanted(entry.getKey(), entry.getValue()));
             bytes += BYTES_PER_WANTED
                     + ListBudget.BYTES_PER_ACTOR * entry.getValue().size();
             if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size()) || SyncThreshold.LIST_BYTES.isExceededBy(bytes)) {
-                send(new Reconciling.Want(part, false));
+                send(new ReconStep.Want(part, false));
                 part = new ArrayList<>();
                 bytes = 0;
             }
         }
-        send(new Reconciling.Want(part, true));
+        send(new ReconStep.Want(part, true));
     }
 
     /** Gives up with a step that requests all that the query selects. Then any selected document may be one that the sender has purged. */
-    private void requestAll(Reconciling step) {
+    private void requestAll(ReconStep step) {
         phase = phase.transitionTo(new Phase.Concluding(), this);
         offerSurplus(selection::selects, () -> {
             send(step);
@@ -335,7 +335,7 @@ final class QueryReconciliation {
         }
     }
 
-    private void send(Reconciling step) {
+    private void send(ReconStep step) {
         context.session().send(new Message.Recon(query, step));
     }
 

@@ -27,7 +27,7 @@ record ReceiveContext(
 
     /** The queries to which we subscribe at this remote peer now. */
     List<SubscriptionQuery> wanted() {
-        return host.subscriptions().wantedOf(remote);
+        return host.subscriptions().queriesFor(remote);
     }
 
     /** Our newest published commit. */

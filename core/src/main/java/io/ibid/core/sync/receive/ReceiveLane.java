@@ -63,7 +63,7 @@ final class ReceiveLane {
     private SortedMap<String, Long> tags = Message.NO_TAGS;
 
     /** Of a resumed backfill: the documents that an earlier session has named in NEED, and that must be sent again. */
-    private List<Message.Wanted> needed = List.of();
+    private List<Message.NeededDocument> needed = List.of();
 
     ReceiveLane(int number, Staging staging, CreditWindow credit) {
         this.number = number;
@@ -107,11 +107,11 @@ final class ReceiveLane {
             chunk.entries().forEach(entry -> staging.add(entry.key(), entry.delta()));
         }
         staging.endChunk(chunk.length());
-        if (chunk.reached() != null) {
+        if (chunk.checkpoint() != null) {
             if (!currentTags.equals(tags)) {
                 noteRewind();
             }
-            staging.setCheckpoint(chunk.reached());
+            staging.setCheckpoint(chunk.checkpoint());
             tags = currentTags;
         }
     }
@@ -162,7 +162,7 @@ final class ReceiveLane {
         return new InterruptedBackfill(
                 resumable == Resumable.NEVER ? Collections.emptySortedSet() : keys,
                 new ArrayList<>(staging.takeAll()),
-                new Message.Milestone(cut.commit(), null, cut.commit(), cut.chain()),
+                new Message.Checkpoint(cut.commit(), null, cut.commit(), cut.chain()),
                 currentTags,
                 new ArrayList<>());
     }
@@ -175,7 +175,7 @@ final class ReceiveLane {
      */
     @Nullable
     InterruptedBackfill interrupt(SortedSet<QueryKey> keys) {
-        Message.Milestone checkpoint = staging.checkpoint();
+        Message.Checkpoint checkpoint = staging.checkpoint();
         if (checkpoint == null || resumable == Resumable.NEVER || phase == Phase.ABANDONED || keys.isEmpty()) {
             return null;
         }
@@ -185,7 +185,7 @@ final class ReceiveLane {
 
     @Override
     public String toString() {
-        Message.Milestone checkpoint = staging.checkpoint();
+        Message.Checkpoint checkpoint = staging.checkpoint();
         return "lane " + number + " " + phase + " queries=" + queries.size() + " staged=" + staging.bytes()
                 + (checkpoint == null ? "" : " checkpoint=" + checkpoint.commit());
     }

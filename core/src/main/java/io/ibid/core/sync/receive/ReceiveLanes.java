@@ -144,7 +144,7 @@ final class ReceiveLanes {
     }
 
     /** Drops the unit's entries of the documents that a NEED requests again. */
-    void dropFromUnit(List<Message.Wanted> needed) {
+    void dropFromUnit(List<Message.NeededDocument> needed) {
         SortedSet<DocumentKey> keys = new TreeSet<>();
         needed.forEach(wanted -> keys.add(wanted.key()));
         unit.forEach(segment -> segment.drop(keys));

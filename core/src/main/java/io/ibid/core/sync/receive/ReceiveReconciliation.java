@@ -7,7 +7,7 @@ import io.ibid.core.sync.shared.Selection;
 import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -161,7 +161,7 @@ final class ReceiveReconciliation {
         if (own == 0 || (hasFarMore && purpose == QueryReconciliation.Purpose.FIRST_SYNC)) {
             // An empty fingerprint asks for everything that the query selects.
             snapshot.close();
-            context.session().send(new Message.Recon(id, new Reconciling.Open(Fingerprint.EMPTY)));
+            context.session().send(new Message.Recon(id, new ReconStep.Open(Fingerprint.EMPTY)));
             leaveRound(id);
             return;
         }

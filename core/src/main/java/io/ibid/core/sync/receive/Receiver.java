@@ -156,7 +156,7 @@ public final class Receiver {
         if (setAside.takeUnreported()) {
             antiEntropy.scheduleNow();
         }
-        context.host().changed();
+        context.host().refreshStatus();
     }
 
     private void sendResume(@Nullable ResumeToken token, List<DocumentKey> evicted) {
@@ -196,7 +196,7 @@ public final class Receiver {
         if (reset.reason() != Message.Reset.Reason.FILTER) {
             reconciliation.offerSurplusOf(reset.collections());
         }
-        context.host().changed();
+        context.host().refreshStatus();
     }
 
     public void on(Message.ResumeOk ok) {
@@ -282,7 +282,7 @@ public final class Receiver {
             revisions.forEach(context.session()::send);
             reconciliation.dropCancelled();
             lanes.abandonUnwanted();
-            context.host().changed();
+            context.host().refreshStatus();
         }
     }
 

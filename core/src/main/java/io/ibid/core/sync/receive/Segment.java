@@ -48,7 +48,7 @@ final class Segment {
     @SuppressWarnings("ArrayRecordComponent")
     private record Entry(DocumentKey key, byte[] delta) {}
 
-    private record Seal(long readAt, Message.@Nullable Milestone checkpoint, BooleanSupplier isFlushed) {}
+    private record Seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {}
 
     Segment(StagingStorage.Allowance memory) {
         this.memory = memory;
@@ -97,7 +97,7 @@ final class Segment {
     }
 
     /** @param isFlushed tells whether the spilled entries are written */
-    void seal(long readAt, Message.@Nullable Milestone checkpoint, BooleanSupplier isFlushed) {
+    void seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {
         seal = new Seal(readAt, checkpoint, isFlushed);
     }
 
@@ -107,7 +107,7 @@ final class Segment {
     }
 
     /** How far the backfill has come with this sealed segment and all before it; null if unknown. */
-    Message.@Nullable Milestone checkpoint() {
+    Message.@Nullable Checkpoint checkpoint() {
         return Objects.requireNonNull(seal).checkpoint;
     }
 

@@ -32,7 +32,7 @@ final class StagedUnit implements IncomingUnit {
     private final long report;
 
     private final Refusals refusals = new Refusals();
-    private final List<Message.Wanted> staleAtSender = new ArrayList<>();
+    private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
     private int causalGaps;
 
     /**
@@ -99,8 +99,8 @@ final class StagedUnit implements IncomingUnit {
                     staged != null && !StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(staleAtSender.size());
                     staged = deltas.next(), position++) {
                 if (positions.get(position)) {
-                    staleAtSender.add(
-                            new Message.Wanted(staged.key(), staged.delta().vv()));
+                    staleAtSender.add(new Message.NeededDocument(
+                            staged.key(), staged.delta().vv()));
                 }
             }
         }
@@ -110,7 +110,7 @@ final class StagedUnit implements IncomingUnit {
      * The first documents of which the sender has an older version than we have. Only for a unit without a commit; otherwise the commit
      * names them.
      */
-    List<Message.Wanted> staleAtSender() {
+    List<Message.NeededDocument> staleAtSender() {
         return staleAtSender;
     }
 

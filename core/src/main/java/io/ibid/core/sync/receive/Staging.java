@@ -37,7 +37,7 @@ final class Staging {
     private long readAt;
 
     /** How far the sender has come with the backfill; null if unknown. */
-    private Message.@Nullable Milestone checkpoint;
+    private Message.@Nullable Checkpoint checkpoint;
 
     /**
      * @param onFlushed called after each write to the scratch storage
@@ -62,11 +62,11 @@ final class Staging {
         readAt = commit;
     }
 
-    Message.@Nullable Milestone checkpoint() {
+    Message.@Nullable Checkpoint checkpoint() {
         return checkpoint;
     }
 
-    void setCheckpoint(Message.@Nullable Milestone next) {
+    void setCheckpoint(Message.@Nullable Checkpoint next) {
         checkpoint = next;
     }
 

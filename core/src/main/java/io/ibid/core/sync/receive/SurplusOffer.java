@@ -50,7 +50,7 @@ final class SurplusOffer {
     private void offerPageAfter(@Nullable ChangeEntry position) {
         Published snapshot = context.host().published();
         context.scan(snapshot, () -> readPage(snapshot, position), page -> {
-            context.session().offer(page.documents);
+            context.session().enqueueSurplus(page.documents);
             if (page.last == null) {
                 done.run();
             } else {

@@ -197,13 +197,13 @@ final class TokenTracker {
         partial.removeAll(complete);
         return next.partial() != null || partial.isEmpty()
                 ? next
-                : next.showing(new ResumeToken.Partial(partial, null, tags));
+                : next.withPartial(new ResumeToken.Partial(partial, null, tags));
     }
 
     /** The token that holds once a progressive batch is applied. Before the first CUT it records nothing else. */
     ResumeToken withPartial(ResumeToken.Partial partial) {
         return current != null
-                ? current.showing(partial)
+                ? current.withPartial(partial)
                 : new ResumeToken(
                         0,
                         0,

@@ -159,7 +159,7 @@ final class UnitApplier {
                 }
             } else {
                 context.session().event(() -> {
-                    context.session().owe(unit.staleAtSender());
+                    context.session().enqueueRepairs(unit.staleAtSender());
                     respond(cut, token, decided);
                 });
             }
@@ -211,19 +211,19 @@ final class UnitApplier {
         context.session().send(new Message.Ack(cut.commit()));
         lazyPush.onAcknowledged(wasRedundant);
         onAcknowledged.run();
-        context.host().changed();
+        context.host().refreshStatus();
     }
 
     /** Documents that do not fit into one NEED stay in the unit, and are found again at the next CUT. */
     private void sendNeed(Need need) {
         clearCut(Phase.MISSING_BASE);
-        List<Message.Wanted> wanted = new ArrayList<>();
+        List<Message.NeededDocument> wanted = new ArrayList<>();
         ListBudget budget = new ListBudget();
         for (Need.Document document : need.documents()) {
             if (!budget.tryAdd(document.key(), document.vector().size())) {
                 break;
             }
-            wanted.add(new Message.Wanted(document.key(), document.vector()));
+            wanted.add(new Message.NeededDocument(document.key(), document.vector()));
         }
         lanes.dropFromUnit(wanted);
         context.session().send(new Message.Need(wanted));

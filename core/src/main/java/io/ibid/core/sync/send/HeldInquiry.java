@@ -4,7 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
-import io.ibid.core.sync.wire.Holding;
+import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
@@ -62,7 +62,7 @@ final class HeldInquiry {
         }
         Request request = new Request(lane, lane.candidates().takeFirstCollection());
         pending = request;
-        context.session().send(new Message.Held(request.collection, new Holding.Ask(request.documents.size())));
+        context.session().send(new Message.Held(request.collection, new HeldStep.Ask(request.documents.size())));
         context.startRequestTimeout("HELD", () -> pending == request);
     }
 
@@ -74,21 +74,21 @@ final class HeldInquiry {
         }
         SendLane lane = request.lane;
         Candidates candidates = lane.candidates();
-        switch (response.holding()) {
-            case Holding.Filter(HashFilter filter)
+        switch (response.step()) {
+            case HeldStep.Filter(HashFilter filter)
             when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
                 pending = null;
                 enqueueHeld(lane, request.documents, filter);
                 enqueueHeld(lane, candidates.acceptFilter(request.collection, filter), filter);
             }
-            case Holding.ListPlease please
+            case HeldStep.ListRequest please
             when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
                 request.phase = Phase.AWAITING_HITS;
                 List<Long> hashes =
                         request.documents.stream().map(candidates::hash).toList();
-                context.session().send(new Message.Held(request.collection, new Holding.Listing(hashes)));
+                context.session().send(new Message.Held(request.collection, new HeldStep.Listing(hashes)));
             }
-            case Holding.Hits(List<Integer> indexes)
+            case HeldStep.Hits(List<Integer> indexes)
             when request.phase == Phase.AWAITING_HITS -> {
                 pending = null;
                 for (int index : indexes) {

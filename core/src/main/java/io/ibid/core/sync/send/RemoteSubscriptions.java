@@ -82,7 +82,7 @@ final class RemoteSubscriptions {
             throw new ProtocolException("invalid subscription query " + added.id() + " in SUBS: " + e.getMessage());
         }
         context.host().routing().add(query);
-        Message.Place parked = added.since();
+        Message.Position parked = added.since();
         long since =
                 Resumption.mayResumeParked(parked, query.collection(), context.tags(), snapshot) ? parked.commit() : 0;
         return new RemoteSubscription(context.remote(), added.id(), query, since, snapshot.commitId());

@@ -69,12 +69,12 @@ final class Resumption {
 
     /** Whether the interrupted backfill of these subscriptions may continue from its checkpoint. */
     static boolean mayResumeBackfill(
-            Message.Unfinished backfill,
+            Message.BackfillOffer backfill,
             List<RemoteSubscription> subscriptions,
             FilterTags tags,
             Published snapshot,
             Ablation ablation) {
-        Message.Milestone checkpoint = backfill.reached();
+        Message.Checkpoint checkpoint = backfill.checkpoint();
         SortedSet<String> collections = collectionsOf(subscriptions);
         return !subscriptions.isEmpty()
                 && checkpoint.commit() <= checkpoint.readAt()
@@ -83,7 +83,7 @@ final class Resumption {
     }
 
     /** Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled. */
-    static boolean mayResumeParked(Message.Place parked, String collection, FilterTags tags, Published snapshot) {
+    static boolean mayResumeParked(Message.Position parked, String collection, FilterTags tags, Published snapshot) {
         return parked.commit() != 0
                 && isIntactAfter(parked.commit(), parked.chain(), new TreeSet<>(List.of(collection)), snapshot)
                 && parked.tag() == tags.tagOf(collection);

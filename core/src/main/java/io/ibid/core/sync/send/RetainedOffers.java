@@ -164,7 +164,7 @@ final class RetainedOffers {
 
     /** The remote peer has dropped all entries of these documents from the unit. */
     void on(Message.Need need) {
-        for (Message.Wanted wanted : need.documents()) {
+        for (Message.NeededDocument wanted : need.documents()) {
             Offer offer = closed.remove(wanted.key());
             if (offer != null && offer.step != Step.SECOND_DIGEST) {
                 queued.put(wanted.key(), wanted.vector().isEmpty() ? Step.COPY_IF_SELECTED : Step.COPY);

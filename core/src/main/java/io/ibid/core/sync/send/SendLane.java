@@ -35,7 +35,7 @@ final class SendLane {
     private @Nullable SendQueue queue;
 
     /** While a resumed backfill rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
-    private Message.@Nullable Milestone stagedUpTo;
+    private Message.@Nullable Checkpoint stagedUpTo;
 
     /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
     private long oldestTombstoneHour;
@@ -86,10 +86,10 @@ final class SendLane {
     }
 
     /** Continues the backfill of these subscriptions, which was interrupted in an earlier session. */
-    void resumeBackfill(List<RemoteSubscription> members, Message.Unfinished backfill) {
+    void resumeBackfill(List<RemoteSubscription> members, Message.BackfillOffer backfill) {
         members.forEach(RemoteSubscription::resumeBackfill);
         subscriptions.addAll(members);
-        Message.Milestone checkpoint = backfill.reached();
+        Message.Checkpoint checkpoint = backfill.checkpoint();
         if (subscriptions.areUnfiltered()) {
             seek(checkpoint.commit(), checkpoint.document());
         } else {
@@ -134,7 +134,7 @@ final class SendLane {
         return queue;
     }
 
-    void enqueueNeeded(Message.Wanted needed) {
+    void enqueueNeeded(Message.NeededDocument needed) {
         queue().add(new SendQueue.Needed(needed.key(), needed.vector()));
     }
 

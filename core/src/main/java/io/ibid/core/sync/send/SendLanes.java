@@ -83,7 +83,7 @@ final class SendLanes {
                 if (!lane.subscriptions().covers(collection)) {
                     continue;
                 }
-                if (lane == live && context.remote().takesLanes()) {
+                if (lane == live && context.remote().supportsLanes()) {
                     backfill = backfill == null ? allocateBackfill() : backfill;
                     live.subscriptions().reopenOn(backfill.subscriptions(), collection);
                 } else {

@@ -14,7 +14,7 @@ import io.ibid.core.sync.shared.Selection;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
-import io.ibid.core.sync.wire.Reconciling;
+import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -129,20 +129,20 @@ final class SendReconciliation {
         Run run = current;
         if (run == null) {
             switch (message.step()) {
-                case Reconciling.Open(Fingerprint theirs) -> open(subscription, theirs);
-                case Reconciling.Plain plain -> finishWithoutComparing(subscription);
+                case ReconStep.Open(Fingerprint theirs) -> open(subscription, theirs);
+                case ReconStep.Plain plain -> finishWithoutComparing(subscription);
                 default -> throw outOfTurn(message);
             }
         } else if (run.subscription == subscription && run.phase.isRemoteTurn()) {
             run.receivedMessages++;
             switch (message.step()) {
-                case Reconciling.Replies(List<Range> theirs)
+                case ReconStep.Replies(List<Range> theirs)
                 when run.phase == Phase.COMPARING_RANGES -> compareRanges(run, theirs);
-                case Reconciling.Want want -> collect(run, want);
-                case Reconciling.Plain plain -> finishWithoutComparing(subscription);
+                case ReconStep.Want want -> collect(run, want);
+                case ReconStep.Plain plain -> finishWithoutComparing(subscription);
                 default -> throw outOfTurn(message);
             }
-        } else if (run.phase == Phase.LOOKING_UP && message.step() instanceof Reconciling.Open(Fingerprint theirs)) {
+        } else if (run.phase == Phase.LOOKING_UP && message.step() instanceof ReconStep.Open(Fingerprint theirs)) {
             enqueueOpen(run, subscription, theirs);
         } else {
             throw outOfTurn(message);
@@ -188,7 +188,7 @@ final class SendReconciliation {
 
     private void open(RemoteSubscription subscription, Fingerprint theirs) {
         if (subscription.isComplete() && !subscription.admitAntiEntropy(context.nowMs())) {
-            send(subscription, new Reconciling.Declined());
+            send(subscription, new ReconStep.Declined());
         } else if (theirs.count() == 0) {
             finishWithoutComparing(subscription);
         } else {
@@ -222,34 +222,34 @@ final class SendReconciliation {
      * remote peer's, or restarts the run after the receiver's scan if that is in progress. Returns false if the run needs its own scan.
      */
     private boolean reuseReceiversScan(Run run, Fingerprint theirs) {
-        if (theirs.equals(context.key().sum(run.selection, run.commit))) {
-            send(run.subscription, new Reconciling.Equal());
+        if (theirs.equals(context.key().fingerprint(run.selection, run.commit))) {
+            send(run.subscription, new ReconStep.Equal());
             finish(run.subscription, run.commit, List.of());
             return true;
         }
         return context.key()
-                .await(run.selection, run.commit, () -> continueRun(run, () -> startRun(run.subscription, theirs)));
+                .awaitScan(run.selection, run.commit, () -> continueRun(run, () -> startRun(run.subscription, theirs)));
     }
 
     // ---- comparing
 
     /** The subscription selects too many documents to compare. */
     private void decline(Run run) {
-        sendWithTimeout(run, new Reconciling.Declined());
+        sendWithTimeout(run, new ReconStep.Declined());
         finishWithoutComparing(run.subscription);
     }
 
     private void compareFingerprints(Run run, ItemSet.Builder items, Fingerprint theirs) {
         Fingerprint ours = items.fingerprint();
         if (context.isAblated(Ablation.Switch.RECONCOUNT) ? ours.count() == theirs.count() : ours.equals(theirs)) {
-            sendWithTimeout(run, new Reconciling.Equal());
+            sendWithTimeout(run, new ReconStep.Equal());
             finish(run.subscription, run.commit, List.of());
             return;
         }
         offload(run, () -> new Reconciliation(items.build(), false), () -> {}, ranges -> {
             run.transitionTo(Phase.COMPARING_RANGES);
             run.ranges = ranges;
-            sendWithTimeout(run, new Reconciling.Ranges(ranges.open()));
+            sendWithTimeout(run, new ReconStep.Ranges(ranges.open()));
         });
     }
 
@@ -265,10 +265,10 @@ final class SendReconciliation {
         } catch (IllegalArgumentException e) {
             throw new ProtocolException("RECON with " + e.getMessage());
         }
-        sendWithTimeout(run, new Reconciling.Ranges(ours));
+        sendWithTimeout(run, new ReconStep.Ranges(ours));
     }
 
-    private void collect(Run run, Reconciling.Want want) {
+    private void collect(Run run, ReconStep.Want want) {
         if (run.phase == Phase.COMPARING_RANGES) {
             run.transitionTo(Phase.COLLECTING_WANTS);
         }
@@ -294,13 +294,13 @@ final class SendReconciliation {
     }
 
     /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
-    private List<Message.Wanted> lookUp(Run run, Published snapshot) {
-        List<Message.Wanted> missing = new ArrayList<>();
+    private List<Message.NeededDocument> lookUp(Run run, Published snapshot) {
+        List<Message.NeededDocument> missing = new ArrayList<>();
         run.selection.forEach(snapshot, context.key().hash(), (record, hash) -> {
             VersionVector theirs = run.wanted.get(hash);
             // Where the versions differ, the remote peer's may be the newer one.
             if (theirs != null && !record.vv().isAtMost(theirs)) {
-                missing.add(new Message.Wanted(record.key(), theirs));
+                missing.add(new Message.NeededDocument(record.key(), theirs));
             }
         });
         return missing;
@@ -314,7 +314,7 @@ final class SendReconciliation {
     }
 
     /** The remote peer has all that the subscription selected at the commit, except the missing documents. */
-    private void finish(RemoteSubscription subscription, long commit, List<Message.Wanted> missing) {
+    private void finish(RemoteSubscription subscription, long commit, List<Message.NeededDocument> missing) {
         current = null;
         SendLane lane = lanes.of(subscription);
         missing.forEach(lane::enqueueNeeded);
@@ -326,11 +326,11 @@ final class SendReconciliation {
 
     // ---- effects
 
-    private void send(RemoteSubscription subscription, Reconciling step) {
+    private void send(RemoteSubscription subscription, ReconStep step) {
         context.session().send(new Message.Recon(subscription.id(), step));
     }
 
-    private void sendWithTimeout(Run run, Reconciling step) {
+    private void sendWithTimeout(Run run, ReconStep step) {
         send(run.subscription, step);
         int received = run.receivedMessages;
         context.startRequestTimeout("RECON", () -> current == run && run.receivedMessages == received);

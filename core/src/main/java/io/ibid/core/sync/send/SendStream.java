@@ -128,7 +128,7 @@ final class SendStream {
         DocumentKey key = record.key();
         Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
         SetAsideReason violation = EntryBounds.violation(
-                key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().takesLargeVectors());
+                key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().supportsLargeVectors());
         if (violation != null) {
             context.setAside().addUnsendable(record, violation);
             return false;
@@ -182,7 +182,7 @@ final class SendStream {
     }
 
     /** Removes the checkpoints whose bytes were all sent, and returns the last of them; null if there is none. */
-    private Message.@Nullable Milestone takeCheckpoint(Published snapshot) {
+    private Message.@Nullable Checkpoint takeCheckpoint(Published snapshot) {
         Checkpoint last = null;
         while (checkpoints != null
                 && !checkpoints.isEmpty()
@@ -193,7 +193,7 @@ final class SendStream {
             return null;
         }
         long readAt = snapshot.commitId();
-        return new Message.Milestone(
+        return new Message.Checkpoint(
                 last.commit(),
                 last.document(),
                 readAt,
@@ -254,7 +254,7 @@ final class SendStream {
         bytesSinceCut += length;
         context.statistics().countSentBytes(length);
         // The last CHUNK needs no checkpoint, since a CUT follows it.
-        Message.Milestone checkpoint = length == unsent ? null : takeCheckpoint(snapshot);
+        Message.Checkpoint checkpoint = length == unsent ? null : takeCheckpoint(snapshot);
         context.session()
                 .send(new Message.Chunk(
                         number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));

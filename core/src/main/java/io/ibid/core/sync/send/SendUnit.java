@@ -131,7 +131,7 @@ final class SendUnit {
         if (needsByDocument.isEmpty()) {
             needsByDocument = new TreeMap<>();
         }
-        for (Message.Wanted document : need.documents()) {
+        for (Message.NeededDocument document : need.documents()) {
             DocumentKey key = document.key();
             int times = needsByDocument.merge(key, 1, Integer::sum);
             if (SyncThreshold.NEEDS_PER_DOCUMENT.isReachedBy(times)) {

@@ -123,7 +123,7 @@ public final class Sender {
             }
         }
         pump.wake();
-        host.changed();
+        host.refreshStatus();
     }
 
     public void on(Message.Resume resume) {
@@ -138,15 +138,15 @@ public final class Sender {
             if (!context.isAblated(Ablation.Switch.ECHOMEM)) {
                 loadRepairs();
             }
-            resume.forgotten().forEach(lanes::enqueueEvicted);
-            if (remote.takesLanes()) {
+            resume.evicted().forEach(lanes::enqueueEvicted);
+            if (remote.supportsLanes()) {
                 openLane(lanes.live(), snapshot);
                 if (reopened != null) {
                     openLane(reopened, snapshot);
                 }
-                resumeBackfills(resume.unfinished(), snapshot);
+                resumeBackfills(resume.backfills(), snapshot);
             }
-            if (!remote.takesLanes() || !subscriptions.withoutLane().isEmpty()) {
+            if (!remote.supportsLanes() || !subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
             }
         }
@@ -201,9 +201,9 @@ public final class Sender {
      * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the remote peer offers.
      * The subscriptions of a backfill that cannot be resumed stay without a lane, and start like new ones.
      */
-    private void resumeBackfills(List<Message.Unfinished> offered, Published snapshot) {
+    private void resumeBackfills(List<Message.BackfillOffer> offered, Published snapshot) {
         for (int i = 0; i < offered.size(); i++) {
-            Message.Unfinished backfill = offered.get(i);
+            Message.BackfillOffer backfill = offered.get(i);
             List<RemoteSubscription> members = subscriptions.withoutLane().stream()
                     .filter(subscription -> backfill.queries().contains(subscription.id()))
                     .toList();
@@ -212,7 +212,7 @@ public final class Sender {
                     && canReportEvictions(snapshot)) {
                 SendLane lane = lanes.allocateBackfill();
                 lane.resumeBackfill(members, backfill);
-                sendResumeOk(lane, List.of(), i + 1, backfill.reached().commit(), snapshot);
+                sendResumeOk(lane, List.of(), i + 1, backfill.checkpoint().commit(), snapshot);
             }
         }
     }
@@ -230,7 +230,7 @@ public final class Sender {
 
     /** New subscriptions get a backfill lane, or share the live lane if the remote peer supports no other. */
     private void openLaneForNewSubscriptions(Published snapshot) {
-        SendLane lane = remote.takesLanes() ? lanes.allocateBackfill() : lanes.live();
+        SendLane lane = remote.supportsLanes() ? lanes.allocateBackfill() : lanes.live();
         lane.subscriptions().addAll(subscriptions.withoutLane());
         openLane(lane, snapshot);
     }
@@ -396,11 +396,11 @@ public final class Sender {
     // ---- repairs
 
     /** Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that version. */
-    public void enqueueRepairs(List<Message.Wanted> outdated) {
+    public void enqueueRepairs(List<Message.NeededDocument> outdated) {
         if (!isResumed() || outdated.isEmpty() || context.isAblated(Ablation.Switch.NOECHO)) {
             return;
         }
-        for (Message.Wanted document : outdated) {
+        for (Message.NeededDocument document : outdated) {
             if (lanes.live().stream().isLazy()) {
                 enqueueRepair(document.key());
             } else if (context.repairs().add(document.key())) {
@@ -466,7 +466,7 @@ public final class Sender {
         boolean isDelivered = deliveredUpTo() >= synced;
         host.progress(remote).acknowledge(remote, synced, isDelivered);
         // Without lanes, the live lane also holds the subscriptions that are not complete.
-        if (isDelivered && synced > 0 && remote.takesLanes()) {
+        if (isDelivered && synced > 0 && remote.supportsLanes()) {
             Predicate<Record> selected = lanes.live().subscriptions().selection();
             host.deliveries().acknowledged(remote, synced, readable(selected, host.access(), remote));
         }

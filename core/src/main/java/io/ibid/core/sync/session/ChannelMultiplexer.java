@@ -116,7 +116,7 @@ final class ChannelMultiplexer {
 
         @Override
         public void reportFault(String description) {
-            host.blamed(peer, description);
+            host.reportError(peer, description);
         }
     }
 }

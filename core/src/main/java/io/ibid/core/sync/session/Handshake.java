@@ -115,7 +115,7 @@ final class Handshake {
             String skew = "the remote peer's clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
                     + (aheadMs > 0 ? "ahead of" : "behind") + " the local clock; correct the clock that is wrong";
             log.warn("Clock skew with {}: {}", remote.peerKey(), skew);
-            host.blamed(remote, skew);
+            host.reportError(remote, skew);
         }
     }
 }

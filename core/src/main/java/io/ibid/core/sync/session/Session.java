@@ -186,8 +186,8 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Hello m -> onHello(m);
             case Message.Fault m -> onFault(m);
             case Message.Ping m -> {
-                if (!m.isAnswer()) {
-                    send(new Message.Ping(true, m.echo()));
+                if (!m.isReply()) {
+                    send(new Message.Ping(true, m.payload()));
                 }
             }
             case Message.Subs m -> {
@@ -196,7 +196,7 @@ public final class Session implements Link.Handler, SessionContext {
             }
             case Message.Resume m -> {
                 sender().on(m);
-                if (!m.unfinished().isEmpty()) {
+                if (!m.backfills().isEmpty()) {
                     receiver().onRemoteBackfillOffer();
                 }
             }
@@ -219,7 +219,7 @@ public final class Session implements Link.Handler, SessionContext {
                 }
             }
             case Message.Held m -> {
-                if (m.holding().isFromSender()) {
+                if (m.step().isFromSender()) {
                     receiver().on(m);
                 } else {
                     sender().on(m);
@@ -244,7 +244,7 @@ public final class Session implements Link.Handler, SessionContext {
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();
         sideChannels.open(this, peer);
-        host.changed();
+        host.refreshStatus();
     }
 
     private void onFault(Message.Fault received) {
@@ -256,18 +256,18 @@ public final class Session implements Link.Handler, SessionContext {
             link.credentialRefused();
         }
         owner.onError(this, code, received.text(), true);
-        disconnect("the partner ended the session: " + code.label() + ": " + received.text());
+        disconnect("the remote peer ended the session: " + code.label() + ": " + received.text());
     }
 
     // ---- calls from one direction to the other
 
     @Override
-    public void owe(List<Message.Wanted> behind) {
+    public void enqueueRepairs(List<Message.NeededDocument> behind) {
         sender().enqueueRepairs(behind);
     }
 
     @Override
-    public void offer(List<DocumentKey> documents) {
+    public void enqueueSurplus(List<DocumentKey> documents) {
         sender().enqueueSurplus(documents);
     }
 
@@ -478,7 +478,6 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The phase, the remote peer's progress and the state of both directions, in one line. */
     @Override
-    @SuppressWarnings("ObjectToString")
     public String toString() {
         return directions == null
                 ? phase + " " + name()

@@ -24,10 +24,10 @@ public interface SessionContext {
     long queuedBytes();
 
     /** The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes to. */
-    void owe(List<Message.Wanted> behind);
+    void enqueueRepairs(List<Message.NeededDocument> behind);
 
     /** Has the sender send these documents, whatever the remote peer subscribes to. */
-    void offer(List<DocumentKey> documents);
+    void enqueueSurplus(List<DocumentKey> documents);
 
     /** Has the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);

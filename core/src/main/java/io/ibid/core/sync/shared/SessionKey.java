@@ -32,12 +32,12 @@ public final class SessionKey {
     }
 
     /** A scan of the whole selection starts. The caller must report its end, even after a failure. */
-    public void walks(Selection selection, long commit) {
+    public void onScanStarted(Selection selection, long commit) {
         lastScan = new Scan(selection, commit, null);
     }
 
     /** @param fingerprint null if the scan failed or found too many documents */
-    public void walked(Selection selection, long commit, @Nullable Fingerprint fingerprint) {
+    public void onScanEnded(Selection selection, long commit, @Nullable Fingerprint fingerprint) {
         if (scanOf(selection, commit) != null) {
             lastScan = fingerprint == null ? null : new Scan(selection, commit, fingerprint);
         }
@@ -47,13 +47,13 @@ public final class SessionKey {
     }
 
     /** Returns the fingerprint of the selection at the commit, if the last scan has computed it. */
-    public @Nullable Fingerprint sum(Selection selection, long commit) {
+    public @Nullable Fingerprint fingerprint(Selection selection, long commit) {
         Scan scan = scanOf(selection, commit);
         return scan == null ? null : scan.fingerprint();
     }
 
     /** If a scan of the selection at the commit is running, calls back when a scan ends and returns true. */
-    public boolean await(Selection selection, long commit, Runnable onEnded) {
+    public boolean awaitScan(Selection selection, long commit, Runnable onEnded) {
         Scan scan = scanOf(selection, commit);
         boolean isRunning = scan != null && scan.fingerprint() == null;
         if (isRunning) {

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * @param snapshots see {@link #published}
  * @param writers see {@link #writer}
  * @param isApplying whether changes from a remote store are being committed, for a running or an ended session
- * @param onStatusChanged see {@link #changed}
+ * @param onStatusChanged see {@link #refreshStatus}
  */
 public record SyncHost(
         SyncConfig config,
@@ -59,12 +59,12 @@ public record SyncHost(
     }
 
     /** Schedules a refresh of the status rows. */
-    public void changed() {
+    public void refreshStatus() {
         onStatusChanged.run();
     }
 
     /** Shows the error as the remote peer's {@code last_error}, unless the peer was never admitted. Does not end a session. */
-    public void blamed(RemotePeer remote, String error) {
+    public void reportError(RemotePeer remote, String error) {
         PeerProgress known = peers.find(remote.peerKey());
         if (known != null) {
             known.setLastError(error);

@@ -86,7 +86,7 @@ public final class SyncStatus {
                         .map(peer -> PeerStatus.of(peer, open.get(peer.key()), connections.isRunning()))
                         .toList(),
                 connections.addresses(),
-                host.subscriptions().wanted().stream()
+                host.subscriptions().queries().stream()
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
                 Collections.unmodifiableSortedMap(gaps));

@@ -131,8 +131,8 @@ public final class FrameReader {
             case RESUME -> resume();
             case RESUME_OK -> resumeOk();
             case RESET -> reset();
-            case HELD -> new Message.Held(dictionaries().collection(in), HoldingCodec.read(in));
-            case RECON -> new Message.Recon(unsigned(), ReconcilingCodec.read(in, dictionaries()));
+            case HELD -> new Message.Held(dictionaries().collection(in), HeldCodec.read(in));
+            case RECON -> new Message.Recon(unsigned(), ReconCodec.read(in, dictionaries()));
             case CHUNK -> chunk();
             case CUT -> cut();
             case ACK -> {
@@ -205,8 +205,8 @@ public final class FrameReader {
                 arguments = struct;
             }
             long since = unsigned();
-            Message.Place position =
-                    since == 0 ? Message.Place.NONE : new Message.Place(since, in.fixed32(), in.fixed64());
+            Message.Position position =
+                    since == 0 ? Message.Position.NONE : new Message.Position(since, in.fixed32(), in.fixed64());
             added.add(new Message.Query(id, text, arguments, position));
         }
         return new Message.Subs(revision, added, numbers());
@@ -229,7 +229,7 @@ public final class FrameReader {
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.RESUME_TAGS) != 0);
         List<DocumentKey> evicted = (flags & MessageType.RESUME_EVICTED) != 0 ? documents() : List.of();
-        List<Message.Unfinished> backfills = new ArrayList<>();
+        List<Message.BackfillOffer> backfills = new ArrayList<>();
         if ((flags & MessageType.RESUME_BACKFILLS) != 0) {
             for (int left = in.varint(Limits.LANES); left > 0; left--) {
                 backfills.add(interruptedBackfill());
@@ -238,12 +238,12 @@ public final class FrameReader {
         return new Message.Resume(storeId, commit, chain, queries, tags, evicted, backfills);
     }
 
-    private Message.Unfinished interruptedBackfill() {
+    private Message.BackfillOffer interruptedBackfill() {
         List<Long> queries = numbers();
         long commit = unsigned();
         DocumentKey document = flag() ? dictionaries().document(in).key() : null;
-        Message.Milestone checkpoint = new Message.Milestone(commit, document, unsigned(), in.fixed32());
-        return new Message.Unfinished(queries, checkpoint, tags(true), needed());
+        Message.Checkpoint checkpoint = new Message.Checkpoint(commit, document, unsigned(), in.fixed32());
+        return new Message.BackfillOffer(queries, checkpoint, tags(true), needed());
     }
 
     private Message resumeOk() {
@@ -277,7 +277,7 @@ public final class FrameReader {
             previousCommit += in.zigzag();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
-        Message.Milestone checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint() : null;
+        Message.Checkpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint() : null;
         byte[] bytes = in.blob();
         int lane = flags & MessageType.LANE_MASK;
         LaneReader reader = lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
@@ -286,9 +286,9 @@ public final class FrameReader {
                 lane, reader.sequence(), requireUnsigned(previousCommit), tags, bytes.length, entries, checkpoint);
     }
 
-    private Message.Milestone checkpoint() {
+    private Message.Checkpoint checkpoint() {
         long commit = requireUnsigned(previousCommit - unsigned());
-        return new Message.Milestone(commit, dictionaries().document(in).key(), previousCommit, in.fixed32());
+        return new Message.Checkpoint(commit, dictionaries().document(in).key(), previousCommit, in.fixed32());
     }
 
     private Message cut() {
@@ -328,12 +328,12 @@ public final class FrameReader {
         return reader.sequence();
     }
 
-    private List<Message.Wanted> needed() {
+    private List<Message.NeededDocument> needed() {
         int size = listSize(2);
-        List<Message.Wanted> needed = new ArrayList<>();
+        List<Message.NeededDocument> needed = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             DocumentKey key = dictionaries().document(in).key();
-            needed.add(new Message.Wanted(key, dictionaries().vector(in)));
+            needed.add(new Message.NeededDocument(key, dictionaries().vector(in)));
         }
         return needed;
     }

@@ -116,11 +116,11 @@ public final class FrameWriter {
             }
             case Message.Recon m -> {
                 out.varint(m.query());
-                ReconcilingCodec.write(out, dictionaries(), m.step());
+                ReconCodec.write(out, dictionaries(), m.step());
             }
             case Message.Held m -> {
                 dictionaries().collection(out, m.collection());
-                HoldingCodec.write(out, m.holding());
+                HeldCodec.write(out, m.step());
             }
             case Message.Chunk m -> chunk(m);
             case Message.Cut m -> cut(m);
@@ -137,7 +137,7 @@ public final class FrameWriter {
             case Message.Mode m -> out.u8(m.isLazy() ? 1 : 0);
             case Message.Refused m -> out.blob(SetAsideCodec.write(m));
             case Message.SetAside m -> out.blob(SetAsideCodec.write(m));
-            case Message.Ping m -> out.u8(m.isAnswer() ? 1 : 0).fixed64(m.echo());
+            case Message.Ping m -> out.u8(m.isReply() ? 1 : 0).fixed64(m.payload());
             case Message.Fault m ->
                 out.u8(m.code().number()).blob(truncate(m.text())).varint(m.retryAfterMs());
         }
@@ -171,7 +171,7 @@ public final class FrameWriter {
                 out.text(query.text());
                 Cbor.write(out, query.arguments());
             }
-            Message.Place since = query.since();
+            Message.Position since = query.since();
             out.varint(since.commit());
             if (since.commit() != 0) {
                 out.fixed32(since.chain()).fixed64(since.tag());
@@ -183,25 +183,25 @@ public final class FrameWriter {
     private void resume(Message.Resume m) {
         out.u8((m.commit() == 0 ? 0 : MessageType.RESUME_TOKEN)
                 | (m.tags().isEmpty() ? 0 : MessageType.RESUME_TAGS)
-                | (m.forgotten().isEmpty() ? 0 : MessageType.RESUME_EVICTED)
-                | (m.unfinished().isEmpty() ? 0 : MessageType.RESUME_BACKFILLS));
+                | (m.evicted().isEmpty() ? 0 : MessageType.RESUME_EVICTED)
+                | (m.backfills().isEmpty() ? 0 : MessageType.RESUME_BACKFILLS));
         if (m.commit() != 0) {
             out.bytes(m.storeId().bytes()).varint(m.commit()).fixed32(m.chain());
             numbers(m.queries());
         }
         tags(m.tags());
-        if (!m.forgotten().isEmpty()) {
-            documents(m.forgotten());
+        if (!m.evicted().isEmpty()) {
+            documents(m.evicted());
         }
-        if (!m.unfinished().isEmpty()) {
-            out.varint(m.unfinished().size());
-            m.unfinished().forEach(this::interruptedBackfill);
+        if (!m.backfills().isEmpty()) {
+            out.varint(m.backfills().size());
+            m.backfills().forEach(this::interruptedBackfill);
         }
     }
 
-    private void interruptedBackfill(Message.Unfinished backfill) {
+    private void interruptedBackfill(Message.BackfillOffer backfill) {
         numbers(backfill.queries());
-        Message.Milestone checkpoint = backfill.reached();
+        Message.Checkpoint checkpoint = backfill.checkpoint();
         out.varint(checkpoint.commit()).u8(checkpoint.document() == null ? 0 : 1);
         if (checkpoint.document() != null) {
             dictionaries().document(out, checkpoint.document());
@@ -220,13 +220,13 @@ public final class FrameWriter {
         numbers(m.queries());
         if (m.lane() > 0) {
             numbers(m.returning());
-            out.varint(m.unfinished());
+            out.varint(m.resumedBackfill());
         }
         out.varint(m.commit()).varint(m.documents()).varint(m.bytes());
     }
 
     private void chunk(Message.Chunk m) {
-        Message.Milestone checkpoint = m.reached();
+        Message.Checkpoint checkpoint = m.checkpoint();
         boolean hasReadAt = m.readAt() != previousCommit;
         out.u8(m.lane()
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
@@ -263,9 +263,9 @@ public final class FrameWriter {
         previousForgetSeen = m.forgetSeen();
     }
 
-    private void needed(List<Message.Wanted> documents) {
+    private void needed(List<Message.NeededDocument> documents) {
         out.varint(documents.size());
-        for (Message.Wanted document : documents) {
+        for (Message.NeededDocument document : documents) {
             dictionaries().document(out, document.key());
             dictionaries().heldVector(out, document.vector());
         }

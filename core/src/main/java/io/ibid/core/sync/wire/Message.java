@@ -86,7 +86,7 @@ public sealed interface Message {
      * @param text in canonical form
      * @param since the position up to which the receiver has what the query selects; unused if the token in RESUME covers the query
      */
-    record Query(long id, String text, Value.Struct arguments, Place since) {
+    record Query(long id, String text, Value.Struct arguments, Position since) {
         public static final long EVERYTHING = 0;
     }
 
@@ -97,8 +97,8 @@ public sealed interface Message {
      * @param chain the first bytes of the sender's commit chain at the commit
      * @param tag the tag of the collection's filter at the commit
      */
-    record Place(long commit, int chain, long tag) {
-        public static final Place NONE = new Place(0, 0, 0);
+    record Position(long commit, int chain, long tag) {
+        public static final Position NONE = new Position(0, 0, 0);
     }
 
     /**
@@ -106,8 +106,8 @@ public sealed interface Message {
      *
      * @param storeId the sender's store that the token refers to; unused without a token
      * @param commit the receiver has, durably, all that the queries selected at this commit; 0 if there is no token
-     * @param forgotten the documents that the receiver has evicted since
-     * @param unfinished the interrupted backfills that the receiver could resume
+     * @param evicted the documents that the receiver has evicted since
+     * @param backfills the interrupted backfills that the receiver could resume
      */
     record Resume(
             StoreId storeId,
@@ -115,13 +115,13 @@ public sealed interface Message {
             int chain,
             List<Long> queries,
             SortedMap<String, Long> tags,
-            List<DocumentKey> forgotten,
-            List<Unfinished> unfinished)
+            List<DocumentKey> evicted,
+            List<BackfillOffer> backfills)
             implements Message {
         public Resume {
             queries = List.copyOf(queries);
-            forgotten = List.copyOf(forgotten);
-            unfinished = List.copyOf(unfinished);
+            evicted = List.copyOf(evicted);
+            backfills = List.copyOf(backfills);
         }
 
         /** Without interrupted backfills. */
@@ -143,7 +143,7 @@ public sealed interface Message {
      * @param readAt the commit of the snapshot that the backfill last read
      * @param chain the first bytes of the commit chain at {@code readAt}
      */
-    record Milestone(long commit, @Nullable DocumentKey document, long readAt, int chain) {}
+    record Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {}
 
     /**
      * An interrupted backfill whose staged part the receiver has kept.
@@ -151,8 +151,9 @@ public sealed interface Message {
      * @param tags the sender's filter at the checkpoint
      * @param needed the documents that must be sent again, although they precede the checkpoint
      */
-    record Unfinished(List<Long> queries, Milestone reached, SortedMap<String, Long> tags, List<Wanted> needed) {
-        public Unfinished {
+    record BackfillOffer(
+            List<Long> queries, Checkpoint checkpoint, SortedMap<String, Long> tags, List<NeededDocument> needed) {
+        public BackfillOffer {
             queries = List.copyOf(queries);
             needed = List.copyOf(needed);
         }
@@ -163,7 +164,7 @@ public sealed interface Message {
      *
      * @param queries the queries that start from nothing; the receiver opens a {@link Recon} for each
      * @param returning a backfill's other queries, which resume from the positions that the receiver has stated
-     * @param unfinished which backfill of RESUME the lane resumes, counted from 1; 0 for none
+     * @param resumedBackfill which backfill of RESUME the lane resumes, counted from 1; 0 for none
      * @param commit where the lane starts; 0 for the beginning
      * @param documents an estimate of the documents to send; 0 if unknown
      * @param bytes an estimate of their size; 0 if unknown
@@ -173,7 +174,7 @@ public sealed interface Message {
             int lane,
             List<Long> queries,
             List<Long> returning,
-            int unfinished,
+            int resumedBackfill,
             long commit,
             long documents,
             long bytes)
@@ -229,7 +230,7 @@ public sealed interface Message {
      * @param tags the filter tags that have changed, by collection
      * @param length the bytes of the stream in this piece, which count against the credit
      * @param entries those that end in this piece; empty when sending, because the bytes come from the {@link LaneWriter}
-     * @param reached the backfill's position after this piece; null if none is stated
+     * @param checkpoint the backfill's position after this piece; null if none is stated
      */
     record Chunk(
             int lane,
@@ -238,7 +239,7 @@ public sealed interface Message {
             SortedMap<String, Long> tags,
             int length,
             List<Entry> entries,
-            @Nullable Milestone reached)
+            @Nullable Checkpoint checkpoint)
             implements Message {
         public Chunk {
             entries = List.copyOf(entries);
@@ -277,23 +278,23 @@ public sealed interface Message {
             implements Message {}
 
     /** Both: one step in the reconciliation of the query with this id. */
-    record Recon(long query, Reconciling step) implements Message {}
+    record Recon(long query, ReconStep step) implements Message {}
 
     /** Both: one step in finding out which of a collection's documents the receiver holds. */
-    record Held(String collection, Holding holding) implements Message {}
+    record Held(String collection, HeldStep step) implements Message {}
 
     /** Receiver: the unit that ended with the CUT of this commit is durable. */
     record Ack(long commit) implements Message {}
 
     /** Receiver: answers a CUT instead of ACK. Nothing was applied, because these deltas build on versions that the receiver lacks. */
-    record Need(List<Wanted> documents) implements Message {
+    record Need(List<NeededDocument> documents) implements Message {
         public Need {
             documents = List.copyOf(documents);
         }
     }
 
     /** A document to send again, with the receiver's version vector; an empty vector asks for the whole document. */
-    record Wanted(DocumentKey key, VersionVector vector) {}
+    record NeededDocument(DocumentKey key, VersionVector vector) {}
 
     /** Receiver: reports evicted documents, which must be sent whole from now on. Numbers count from 1; the list in RESUME is number 0. */
     record Forget(long number, List<DocumentKey> documents) implements Message {
@@ -336,7 +337,7 @@ public sealed interface Message {
     record Mode(boolean isLazy) implements Message {}
 
     /** Both: a keepalive probe, or its reply with the same payload. */
-    record Ping(boolean isAnswer, long echo) implements Message {}
+    record Ping(boolean isReply, long payload) implements Message {}
 
     /** Both: ERROR, the last message of a session. */
     record Fault(FaultCode code, String text, long retryAfterMs) implements Message {}

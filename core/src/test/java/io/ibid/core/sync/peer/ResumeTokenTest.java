@@ -37,9 +37,9 @@ class ResumeTokenTest {
         ResumeToken token = token(queries(2)).restrictedTo(new TreeSet<>(), NOW);
         assertThat(token.complete()).isEmpty();
         assertThat(token.parked().get(query("c0")))
-                .isEqualTo(new ResumeToken.Mark(100, 7, 0, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
+                .isEqualTo(new ResumeToken.ParkedPosition(100, 7, 0, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
         assertThat(token.parked().get(query("c1")))
-                .isEqualTo(new ResumeToken.Mark(100, 7, 1, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
+                .isEqualTo(new ResumeToken.ParkedPosition(100, 7, 1, NOW + SyncThreshold.PARKED_QUERY_MS.value()));
         assertThat(ResumeToken.decode(token.encode())).isEqualTo(token);
     }
 

@@ -76,7 +76,7 @@ class ReceiverRegistryTest {
         assertThat(segment.tryAddInMemory(new DocumentKey("cars", DocumentId.of(Value.of("a"))), new byte[100]))
                 .isTrue();
         return new InterruptedBackfill(
-                new TreeSet<>(), List.of(segment), new Message.Milestone(1, null, 1, 0), Message.NO_TAGS, List.of());
+                new TreeSet<>(), List.of(segment), new Message.Checkpoint(1, null, 1, 0), Message.NO_TAGS, List.of());
     }
 
     private long stagedBytes() {

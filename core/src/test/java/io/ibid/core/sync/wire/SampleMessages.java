@@ -48,12 +48,12 @@ final class SampleMessages {
                 new Message.Subs(
                         2,
                         List.of(
-                                new Message.Query(0, "", Value.Struct.EMPTY, Message.Place.NONE),
+                                new Message.Query(0, "", Value.Struct.EMPTY, Message.Position.NONE),
                                 new Message.Query(
                                         7,
                                         "SELECT * FROM cars WHERE color = :color",
                                         arguments,
-                                        new Message.Place(88, -5, 1))),
+                                        new Message.Position(88, -5, 1))),
                         List.of(3L, 4L)),
                 new Message.Resume(new StoreId(0, 0), 0, 0, List.of(), Message.NO_TAGS, List.of()),
                 new Message.Resume(STORE, 99, -1, List.of(7L, 0L), tags, List.of(key("cars", "a"), key("bikes", "b"))),
@@ -65,34 +65,33 @@ final class SampleMessages {
                 new Message.Ack(1300),
                 new Message.Ack(1301),
                 new Message.Need(List.of(
-                        new Message.Wanted(key("cars", "a"), VersionVector.EMPTY),
-                        new Message.Wanted(key("cars", "c"), vector))),
+                        new Message.NeededDocument(key("cars", "a"), VersionVector.EMPTY),
+                        new Message.NeededDocument(key("cars", "c"), vector))),
                 new Message.Forget(1, List.of(key("cars", "c"), key("cars", "d"))),
-                new Message.Held("cars", new Holding.Ask(10_000)),
-                new Message.Held("cars", new Holding.Filter(HashFilter.of(new long[0], 0))),
-                new Message.Held("cars", new Holding.Filter(HashFilter.of(new long[] {-1, 0, 1L << 62, 7}, 4))),
-                new Message.Held("bikes", new Holding.ListPlease()),
-                new Message.Held("bikes", new Holding.Listing(List.of(-1L, 5L, 5L))),
-                new Message.Held("bikes", new Holding.Hits(List.of(0, 2))),
-                new Message.Held("bikes", new Holding.Hits(List.of())),
-                new Message.Recon(0, new Reconciling.Open(Fingerprint.EMPTY)),
-                new Message.Recon(7, new Reconciling.Open(new Fingerprint(300, -1, 5))),
-                new Message.Recon(7, new Reconciling.Equal()),
-                new Message.Recon(7, new Reconciling.Ranges(List.of())),
+                new Message.Held("cars", new HeldStep.Ask(10_000)),
+                new Message.Held("cars", new HeldStep.Filter(HashFilter.of(new long[0], 0))),
+                new Message.Held("cars", new HeldStep.Filter(HashFilter.of(new long[] {-1, 0, 1L << 62, 7}, 4))),
+                new Message.Held("bikes", new HeldStep.ListRequest()),
+                new Message.Held("bikes", new HeldStep.Listing(List.of(-1L, 5L, 5L))),
+                new Message.Held("bikes", new HeldStep.Hits(List.of(0, 2))),
+                new Message.Held("bikes", new HeldStep.Hits(List.of())),
+                new Message.Recon(0, new ReconStep.Open(Fingerprint.EMPTY)),
+                new Message.Recon(7, new ReconStep.Open(new Fingerprint(300, -1, 5))),
+                new Message.Recon(7, new ReconStep.Equal()),
+                new Message.Recon(7, new ReconStep.Ranges(List.of())),
                 new Message.Recon(
                         7,
-                        new Reconciling.Ranges(List.of(
+                        new ReconStep.Ranges(List.of(
                                 new Range(new SortKey(HLC, 1L << 60), new Range.Sum(new Fingerprint(3, 4, 5))),
                                 new Range(SortKey.END, new Range.Settled())))),
                 new Message.Recon(
                         7,
-                        new Reconciling.Replies(List.of(new Range(
+                        new ReconStep.Replies(List.of(new Range(
                                 SortKey.END, new Range.Listing(List.of(new Item(new SortKey(HLC + 9, -3), 6, 7))))))),
-                new Message.Recon(7, new Reconciling.Want(List.of(new Reconciling.Wanted(-9, vector)), false)),
-                new Message.Recon(
-                        7, new Reconciling.Want(List.of(new Reconciling.Wanted(9, VersionVector.EMPTY)), true)),
-                new Message.Recon(7, new Reconciling.Plain()),
-                new Message.Recon(7, new Reconciling.Declined()),
+                new Message.Recon(7, new ReconStep.Want(List.of(new ReconStep.Wanted(-9, vector)), false)),
+                new Message.Recon(7, new ReconStep.Want(List.of(new ReconStep.Wanted(9, VersionVector.EMPTY)), true)),
+                new Message.Recon(7, new ReconStep.Plain()),
+                new Message.Recon(7, new ReconStep.Declined()),
                 new Message.Credit(0, 1 << 20),
                 new Message.Mode(true),
                 new Message.Ping(false, Long.MIN_VALUE + 3),
@@ -107,15 +106,15 @@ final class SampleMessages {
                         Message.NO_TAGS,
                         List.of(),
                         List.of(
-                                new Message.Unfinished(
+                                new Message.BackfillOffer(
                                         List.of(7L),
-                                        new Message.Milestone(90, key("cars", "e"), 99, -1),
+                                        new Message.Checkpoint(90, key("cars", "e"), 99, -1),
                                         Message.NO_TAGS,
                                         List.of()),
-                                new Message.Unfinished(
+                                new Message.BackfillOffer(
                                         List.of(9L),
-                                        new Message.Milestone(99, null, 99, -1),
+                                        new Message.Checkpoint(99, null, 99, -1),
                                         tags,
-                                        List.of(new Message.Wanted(key("cars", "e"), vector))))));
+                                        List.of(new Message.NeededDocument(key("cars", "e"), vector))))));
     }
 }

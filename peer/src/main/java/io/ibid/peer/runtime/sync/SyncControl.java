@@ -173,14 +173,14 @@ public final class SyncControl {
 
     /** Takes over a connection that was accepted elsewhere, such as by the web server. */
     public void attach(Wire wire) {
-        transport.attach(wire, link -> gate.admit(link, database.sync()::accepted));
+        transport.attach(wire, link -> gate.admit(link, database.sync()::accept));
     }
 
     private void open(String address) {
         database.sync().deliveries().expectRemotePeer();
         listeners.put(
                 address,
-                transport.listen(PeerAddress.parse(address), link -> gate.admit(link, database.sync()::accepted)));
+                transport.listen(PeerAddress.parse(address), link -> gate.admit(link, database.sync()::accept)));
     }
 
     private void close(String address) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes the part of RECON that follows the query id. Stateless. */
-final class ReconcilingCodec {
+final class ReconCodec {
     private static final int OPEN = 0;
     private static final int EQUAL = 1;
     private static final int RANGES = 2;
@@ -22,40 +22,40 @@ final class ReconcilingCodec {
     /** A hash and an empty vector. */
     private static final int WANTED_BYTES_MIN = 9;
 
-    private ReconcilingCodec() {}
+    private ReconCodec() {}
 
-    static void write(ByteWriter out, DictionaryWriter dictionaries, Reconciling step) {
+    static void write(ByteWriter out, DictionaryWriter dictionaries, ReconStep step) {
         switch (step) {
-            case Reconciling.Open(Fingerprint all) -> {
+            case ReconStep.Open(Fingerprint all) -> {
                 out.u8(OPEN).varint(all.count());
                 if (all.count() != 0) {
                     out.fixed64(all.high()).fixed64(all.low());
                 }
             }
-            case Reconciling.Equal equal -> out.u8(EQUAL);
-            case Reconciling.Ranges(List<Range> ranges) -> RangeCodec.write(out.u8(RANGES), ranges);
-            case Reconciling.Want(List<Reconciling.Wanted> documents, boolean isLast) -> {
+            case ReconStep.Equal equal -> out.u8(EQUAL);
+            case ReconStep.Ranges(List<Range> ranges) -> RangeCodec.write(out.u8(RANGES), ranges);
+            case ReconStep.Want(List<ReconStep.Wanted> documents, boolean isLast) -> {
                 out.u8(WANT).u8(isLast ? 1 : 0).varint(documents.size());
-                for (Reconciling.Wanted document : documents) {
+                for (ReconStep.Wanted document : documents) {
                     dictionaries.heldVector(out.fixed64(document.hash()), document.vector());
                 }
             }
-            case Reconciling.Plain plain -> out.u8(PLAIN);
-            case Reconciling.Replies(List<Range> ranges) -> RangeCodec.write(out.u8(REPLIES), ranges);
-            case Reconciling.Declined declined -> out.u8(DECLINED);
+            case ReconStep.Plain plain -> out.u8(PLAIN);
+            case ReconStep.Replies(List<Range> ranges) -> RangeCodec.write(out.u8(REPLIES), ranges);
+            case ReconStep.Declined declined -> out.u8(DECLINED);
         }
     }
 
-    static Reconciling read(ByteReader in, DictionaryReader dictionaries) {
+    static ReconStep read(ByteReader in, DictionaryReader dictionaries) {
         int kind = in.u8();
         return switch (kind) {
-            case OPEN -> new Reconciling.Open(fingerprint(in));
-            case EQUAL -> new Reconciling.Equal();
-            case RANGES -> new Reconciling.Ranges(RangeCodec.read(in, Reconciling.RANGES_MAX));
+            case OPEN -> new ReconStep.Open(fingerprint(in));
+            case EQUAL -> new ReconStep.Equal();
+            case RANGES -> new ReconStep.Ranges(RangeCodec.read(in, ReconStep.RANGES_MAX));
             case WANT -> want(in, dictionaries);
-            case PLAIN -> new Reconciling.Plain();
-            case REPLIES -> new Reconciling.Replies(RangeCodec.read(in, Reconciling.RANGES_MAX));
-            case DECLINED -> new Reconciling.Declined();
+            case PLAIN -> new ReconStep.Plain();
+            case REPLIES -> new ReconStep.Replies(RangeCodec.read(in, ReconStep.RANGES_MAX));
+            case DECLINED -> new ReconStep.Declined();
             default -> throw new ProtocolException("RECON of the unknown kind " + kind);
         };
     }
@@ -68,18 +68,18 @@ final class ReconcilingCodec {
         return count == 0 ? Fingerprint.EMPTY : new Fingerprint(count, in.fixed64(), in.fixed64());
     }
 
-    private static Reconciling want(ByteReader in, DictionaryReader dictionaries) {
+    private static ReconStep want(ByteReader in, DictionaryReader dictionaries) {
         boolean isLast = in.varint(1) == 1;
         int size = in.count(WANTED_BYTES_MIN);
         if (SyncThreshold.LIST_ITEMS.isExceededBy(size)) {
             throw new ProtocolException(FaultCode.LIMIT, "RECON wants " + size + " documents at once");
         }
-        List<Reconciling.Wanted> documents = new ArrayList<>();
+        List<ReconStep.Wanted> documents = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             long hash = in.fixed64();
             VersionVector vector = dictionaries.vector(in);
-            documents.add(new Reconciling.Wanted(hash, vector));
+            documents.add(new ReconStep.Wanted(hash, vector));
         }
-        return new Reconciling.Want(documents, isLast);
+        return new ReconStep.Want(documents, isLast);
     }
 }

@@ -8,25 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes the part of HELD that follows the collection. Stateless. */
-final class HoldingCodec {
+final class HeldCodec {
     private static final int ASK = 0;
     private static final int FILTER = 1;
     private static final int LIST_REQUEST = 2;
     private static final int LIST = 3;
     private static final int HITS = 4;
 
-    private HoldingCodec() {}
+    private HeldCodec() {}
 
-    static void write(ByteWriter out, Holding holding) {
-        switch (holding) {
-            case Holding.Ask(int candidates) -> out.u8(ASK).varint(candidates);
-            case Holding.Filter(HashFilter held) -> held.write(out.u8(FILTER));
-            case Holding.ListPlease request -> out.u8(LIST_REQUEST);
-            case Holding.Listing(List<Long> hashes) -> {
+    static void write(ByteWriter out, HeldStep step) {
+        switch (step) {
+            case HeldStep.Ask(int candidates) -> out.u8(ASK).varint(candidates);
+            case HeldStep.Filter(HashFilter held) -> held.write(out.u8(FILTER));
+            case HeldStep.ListRequest request -> out.u8(LIST_REQUEST);
+            case HeldStep.Listing(List<Long> hashes) -> {
                 out.u8(LIST).varint(hashes.size());
                 hashes.forEach(out::fixed64);
             }
-            case Holding.Hits(List<Integer> indexes) -> {
+            case HeldStep.Hits(List<Integer> indexes) -> {
                 out.u8(HITS).varint(indexes.size());
                 int next = 0;
                 for (int index : indexes) {
@@ -37,14 +37,14 @@ final class HoldingCodec {
         }
     }
 
-    static Holding read(ByteReader in) {
+    static HeldStep read(ByteReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case ASK -> new Holding.Ask(atLeastOne(in.varint(SyncThreshold.HELD_CANDIDATES.intValue())));
-            case FILTER -> new Holding.Filter(HashFilter.read(in));
-            case LIST_REQUEST -> new Holding.ListPlease();
-            case LIST -> new Holding.Listing(hashes(in));
-            case HITS -> new Holding.Hits(indexes(in));
+            case ASK -> new HeldStep.Ask(atLeastOne(in.varint(SyncThreshold.HELD_CANDIDATES.intValue())));
+            case FILTER -> new HeldStep.Filter(HashFilter.read(in));
+            case LIST_REQUEST -> new HeldStep.ListRequest();
+            case LIST -> new HeldStep.Listing(hashes(in));
+            case HITS -> new HeldStep.Hits(indexes(in));
             default -> throw new ProtocolException("HELD of the unknown kind " + kind);
         };
     }

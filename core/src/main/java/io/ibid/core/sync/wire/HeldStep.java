@@ -8,7 +8,7 @@ import java.util.List;
  * The steps of HELD, by which a sender learns which of some changed documents the receiver holds. No query selects these documents any
  * more, so they are sent only to a receiver with an older version that its query does select. Immutable.
  */
-public sealed interface Holding {
+public sealed interface HeldStep {
 
     /** Whether the sender of the direction sends this step, rather than its receiver. */
     default boolean isFromSender() {
@@ -16,16 +16,16 @@ public sealed interface Holding {
     }
 
     /** Sender: asks about this many documents, from 1 to {@link SyncThreshold#HELD_CANDIDATES}. */
-    record Ask(int candidates) implements Holding {}
+    record Ask(int candidates) implements HeldStep {}
 
     /** Receiver: all that it holds. Ends the exchange, and also answers later ones until the lane's next CUT. */
-    record Filter(HashFilter held) implements Holding {}
+    record Filter(HashFilter held) implements HeldStep {}
 
     /** Receiver: a filter would be larger than a list of the candidates, so it asks for that list. */
-    record ListPlease() implements Holding {}
+    record ListRequest() implements HeldStep {}
 
     /** Sender: the keyed hashes of the candidates. */
-    record Listing(List<Long> hashes) implements Holding {
+    record Listing(List<Long> hashes) implements HeldStep {
         public Listing {
             hashes = List.copyOf(hashes);
         }
@@ -34,11 +34,11 @@ public sealed interface Holding {
     /**
      * Receiver: which of the listed candidates it holds. Ends the exchange.
      *
-     * @param places their indexes in the list, ascending from 0
+     * @param indexes their indexes in the list, ascending from 0
      */
-    record Hits(List<Integer> places) implements Holding {
+    record Hits(List<Integer> indexes) implements HeldStep {
         public Hits {
-            places = List.copyOf(places);
+            indexes = List.copyOf(indexes);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * The steps of RECON, by which two peers find the documents of a query that the sender has and the receiver lacks or has in another version.
  * The peers take turns, and the receiver starts. Immutable.
  */
-public sealed interface Reconciling {
+public sealed interface ReconStep {
     /** The most ranges and items in one message. */
     int RANGES_MAX = 20_000;
 
@@ -19,27 +19,27 @@ public sealed interface Reconciling {
     }
 
     /** Receiver: the fingerprint of its documents. {@link Fingerprint#EMPTY} asks for everything. */
-    record Open(Fingerprint fingerprint) implements Reconciling {}
+    record Open(Fingerprint fingerprint) implements ReconStep {}
 
     /** Sender: the fingerprints are equal. Ends the exchange. */
-    record Equal() implements Reconciling {}
+    record Equal() implements ReconStep {}
 
     /** Sender: its documents, by range. An empty list means that all ranges are settled. */
-    record Ranges(List<Range> ranges) implements Reconciling {
+    record Ranges(List<Range> ranges) implements ReconStep {
         public Ranges {
             ranges = List.copyOf(ranges);
         }
     }
 
     /** Receiver: its documents in the ranges that are not settled. */
-    record Replies(List<Range> ranges) implements Reconciling {
+    record Replies(List<Range> ranges) implements ReconStep {
         public Replies {
             ranges = List.copyOf(ranges);
         }
     }
 
     /** Receiver: asks for these documents. The last WANT ends the exchange. */
-    record Want(List<Wanted> documents, boolean isLast) implements Reconciling {
+    record Want(List<Wanted> documents, boolean isLast) implements ReconStep {
         public Want {
             documents = List.copyOf(documents);
         }
@@ -52,8 +52,8 @@ public sealed interface Reconciling {
     record Wanted(long hash, VersionVector vector) {}
 
     /** Receiver: gives up because too much differs, and asks for all that the query selects. Ends the exchange. */
-    record Plain() implements Reconciling {}
+    record Plain() implements ReconStep {}
 
     /** Sender: does not reconcile, and will send all that the query selects. Ends the exchange. */
-    record Declined() implements Reconciling {}
+    record Declined() implements ReconStep {}
 }
