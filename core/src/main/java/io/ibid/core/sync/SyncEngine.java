@@ -29,7 +29,8 @@ import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.shared.InitialSync;
 import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.shared.StoreIdRenewal;
-import io.ibid.core.sync.shared.Supplies;
+import io.ibid.core.sync.shared.QueryCache;
+import io.ibid.core.sync.shared.RecentChanges;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.SyncStatus;
@@ -86,7 +87,7 @@ public final class SyncEngine {
                     progressiveSync,
                     receivers::isApplying,
                     deliveries,
-                    new Supplies(),
+                    new RecentChanges(), new QueryCache(),
                     this::onStatusChanged);
         }
         this.sessions = new SessionManager(host, receivers);
@@ -157,7 +158,7 @@ public final class SyncEngine {
     /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
         receivers.onCommit(commit);
-        host.supplies().fresh().add(commit);
+        host.recentChanges().add(commit);
         host.peers().onCommit(commit);
         status.scheduleRefresh();
         sessions.all().forEach(session -> session.onCommit(commit));

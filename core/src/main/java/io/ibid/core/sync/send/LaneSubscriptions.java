@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,9 @@ final class LaneSubscriptions {
     private List<RemoteSubscription> all = List.of();
 
     private Map<String, List<RemoteSubscription>> byCollection = Collections.emptyMap();
-    private @Nullable RemoteSubscription wildcard;
+
+    /** The wildcard subscription, or nothing. */
+    private List<RemoteSubscription> wildcard = List.of();
 
     /** On the live lane: the collections for which a backfill lane carries the wildcard. */
     private Set<String> wildcardExcept = Collections.emptySet();
@@ -62,12 +65,12 @@ final class LaneSubscriptions {
 
     private void index(List<RemoteSubscription> subscriptions) {
         all = subscriptions;
-        wildcard = null;
+        wildcard = List.of();
         SortedMap<String, List<RemoteSubscription>> index = new TreeMap<>();
         for (RemoteSubscription subscription : all) {
             SubscriptionQuery query = subscription.query();
             if (query == null) {
-                wildcard = subscription;
+                wildcard = List.of(subscription);
             } else if (!query.isSystem()) {
                 index.computeIfAbsent(query.collection(), name -> new ArrayList<>())
                         .add(subscription);
@@ -96,13 +99,12 @@ final class LaneSubscriptions {
 
     /** Moves the collection's subscriptions to the backfill lane, and reopens the collection there. */
     void reopenOn(LaneSubscriptions backfill, String collection) {
-        List<RemoteSubscription> moved = on(collection);
+        List<RemoteSubscription> moved = naming(collection);
         backfill.addAll(moved);
-        RemoteSubscription shared = wildcardOn(collection);
-        if (shared != null) {
+        if (carriesWildcardFor(collection)) {
             wildcardExcept = with(wildcardExcept, collection);
             backfill.wildcardOnly = with(backfill.wildcardOnly, collection);
-            backfill.addAll(List.of(shared));
+            backfill.addAll(wildcard);
         }
         removeAll(moved.stream().map(RemoteSubscription::id).toList());
         backfill.reopen(collection);
@@ -114,18 +116,24 @@ final class LaneSubscriptions {
         return result;
     }
 
-    /** The subscriptions that name the collection, without the wildcard. */
-    private List<RemoteSubscription> on(String collection) {
+    private List<RemoteSubscription> naming(String collection) {
         return byCollection.getOrDefault(collection, List.of());
     }
 
-    /** The wildcard subscription, if this lane carries it for the collection. */
-    private @Nullable RemoteSubscription wildcardOn(String collection) {
-        boolean applies = wildcard != null
+    private boolean carriesWildcardFor(String collection) {
+        return !wildcard.isEmpty()
                 && DocumentKey.isUserCollection(collection)
                 && !wildcardExcept.contains(collection)
                 && (wildcardOnly.isEmpty() || wildcardOnly.contains(collection));
-        return applies ? wildcard : null;
+    }
+
+    /** The subscriptions that apply to the collection: the wildcard, and those that name it. */
+    private List<RemoteSubscription> on(String collection) {
+        List<RemoteSubscription> named = naming(collection);
+        if (!carriesWildcardFor(collection)) {
+            return named;
+        }
+        return named.isEmpty() ? wildcard : Stream.concat(wildcard.stream(), named.stream()).toList();
     }
 
     boolean isEmpty() {
@@ -175,7 +183,7 @@ final class LaneSubscriptions {
     /** The collections to scan; null for all user collections. */
     @Nullable
     SortedSet<String> collections() {
-        if (wildcard != null && wildcardOnly.isEmpty()) {
+        if (!wildcard.isEmpty() && wildcardOnly.isEmpty()) {
             return null;
         }
         SortedSet<String> collections = new TreeSet<>(byCollection.keySet());
@@ -185,7 +193,7 @@ final class LaneSubscriptions {
 
     /** Whether any subscription is on the collection. */
     boolean covers(String collection) {
-        return wildcardOn(collection) != null || byCollection.containsKey(collection);
+        return !on(collection).isEmpty();
     }
 
     boolean areUnfiltered() {
@@ -194,26 +202,17 @@ final class LaneSubscriptions {
 
     /** Whether only a part of the collection is selected, so that documents can enter and leave. */
     boolean selectsPartOf(String collection) {
-        if (wildcardOn(collection) != null) {
-            return false;
-        }
         for (RemoteSubscription subscription : on(collection)) {
             if (subscription.isUnfiltered()) {
                 return false;
             }
         }
-        return byCollection.containsKey(collection);
+        return covers(collection);
     }
 
     boolean selects(String collection, @Nullable Record record) {
-        if (record == null) {
-            return false;
-        }
-        if (wildcardOn(collection) != null) {
-            return true;
-        }
         for (RemoteSubscription subscription : on(collection)) {
-            if (subscription.selects(record)) {
+            if (record != null && subscription.selects(record)) {
                 return true;
             }
         }
@@ -234,21 +233,17 @@ final class LaneSubscriptions {
 
     /** The earliest commit after which the remote peer may lack changes; {@link Long#MAX_VALUE} if no subscription has a position. */
     long since() {
-        long since = hasReopenedCollection() ? 0 : Long.MAX_VALUE;
-        for (RemoteSubscription subscription : all) {
-            since = Math.min(since, subscription.since());
-        }
-        return since;
+        return hasReopenedCollection() ? 0 : earliest(all);
     }
 
     /** Like {@link #since()}, for one collection. */
     long since(String collection) {
-        if (reopened.contains(collection)) {
-            return 0;
-        }
-        RemoteSubscription any = wildcardOn(collection);
-        long since = any == null ? Long.MAX_VALUE : any.since();
-        for (RemoteSubscription subscription : on(collection)) {
+        return reopened.contains(collection) ? 0 : earliest(on(collection));
+    }
+
+    private static long earliest(List<RemoteSubscription> subscriptions) {
+        long since = Long.MAX_VALUE;
+        for (RemoteSubscription subscription : subscriptions) {
             since = Math.min(since, subscription.since());
         }
         return since;
@@ -256,8 +251,7 @@ final class LaneSubscriptions {
 
     /** The latest position among the subscriptions that select the document, on which its delta can build; or {@link #NOT_SELECTED}. */
     long baseCommit(String collection, Record record) {
-        RemoteSubscription any = wildcardOn(collection);
-        long base = any == null || any.isReconciling() ? NOT_SELECTED : any.since();
+        long base = NOT_SELECTED;
         for (RemoteSubscription subscription : on(collection)) {
             if (!subscription.isReconciling() && subscription.since() > base && subscription.selects(record)) {
                 base = subscription.since();
@@ -266,10 +260,10 @@ final class LaneSubscriptions {
         return base > 0 && reopened.contains(collection) ? 0 : base;
     }
 
-    /** The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. */
+    /** The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the wildcard. */
     long departuresUnknownAfter(String collection) {
         long after = Long.MAX_VALUE;
-        for (RemoteSubscription subscription : on(collection)) {
+        for (RemoteSubscription subscription : naming(collection)) {
             after = reopened.contains(collection) ? 0 : Math.min(after, subscription.departuresUnknownAfter());
         }
         return after;
@@ -277,8 +271,7 @@ final class LaneSubscriptions {
 
     /** Versions that came from the remote peer after this commit need not be sent back. */
     long originTrustedAfter(String collection) {
-        RemoteSubscription any = wildcardOn(collection);
-        long after = any == null ? 0 : any.originTrustedAfter();
+        long after = 0;
         for (RemoteSubscription subscription : on(collection)) {
             after = Math.max(after, subscription.originTrustedAfter());
         }

@@ -77,7 +77,7 @@ final class RemoteSubscriptions {
         }
         SubscriptionQuery query;
         try {
-            query = context.host().supplies().queries().get(added.text(), added.arguments());
+            query = context.host().queryCache().get(added.text(), added.arguments());
         } catch (IbidException e) {
             throw new ProtocolException("invalid subscription query " + added.id() + " in SUBS: " + e.getMessage());
         }

@@ -251,7 +251,7 @@ final class SendLane {
         if (subscriptions.isEmpty()) {
             return true;
         }
-        RecentChanges recent = context.host().supplies().fresh();
+        RecentChanges recent = context.host().recentChanges();
         return document == null && recent.covers(commit, snapshot.commitId())
                 ? scanRecent(snapshot, recent)
                 : scanIndex(snapshot);

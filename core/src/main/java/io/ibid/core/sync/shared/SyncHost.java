@@ -40,7 +40,7 @@ public record SyncHost(
         ProgressiveSync progressiveSync,
         Predicate<StoreId> isApplying,
         Deliveries deliveries,
-        Supplies supplies,
+        RecentChanges recentChanges, QueryCache queryCache,
         Runnable onStatusChanged) {
 
     /** Opens a snapshot of the newest durable state, which the caller closes. */
