@@ -28,9 +28,9 @@ import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.shared.InitialSync;
 import io.ibid.core.sync.shared.ProgressiveSync;
-import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.shared.QueryCache;
 import io.ibid.core.sync.shared.RecentChanges;
+import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.SyncStatus;
@@ -87,7 +87,8 @@ public final class SyncEngine {
                     progressiveSync,
                     receivers::isApplying,
                     deliveries,
-                    new RecentChanges(), new QueryCache(),
+                    new RecentChanges(),
+                    new QueryCache(),
                     this::onStatusChanged);
         }
         this.sessions = new SessionManager(host, receivers);

@@ -133,7 +133,9 @@ final class LaneSubscriptions {
         if (!carriesWildcardFor(collection)) {
             return named;
         }
-        return named.isEmpty() ? wildcard : Stream.concat(wildcard.stream(), named.stream()).toList();
+        return named.isEmpty()
+                ? wildcard
+                : Stream.concat(wildcard.stream(), named.stream()).toList();
     }
 
     boolean isEmpty() {

@@ -40,7 +40,8 @@ public record SyncHost(
         ProgressiveSync progressiveSync,
         Predicate<StoreId> isApplying,
         Deliveries deliveries,
-        RecentChanges recentChanges, QueryCache queryCache,
+        RecentChanges recentChanges,
+        QueryCache queryCache,
         Runnable onStatusChanged) {
 
     /** Opens a snapshot of the newest durable state, which the caller closes. */
