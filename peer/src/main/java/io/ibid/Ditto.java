@@ -23,22 +23,24 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One open database. The getters are the API of version 5, whose calls give stages; the public fields {@link #store} and {@link #sync}
- * do the same in calls that block, and the other fields are what the getters give. Active until it is closed. Thread-safe.
+ * An open database, active until it is closed. Thread-safe.
+ *
+ * <p>The getters are the asynchronous API of version 5, whose calls return completion stages. The public fields {@link #store} and
+ * {@link #sync} offer the same operations as blocking calls. The other fields hold what their getters return.
  */
 public final class Ditto implements DittoResource {
     /** The version of this library. */
     public static final String VERSION = Release.VERSION;
 
-    /** Where databases lie that were given no directory, or a relative one. */
+    /** The parent directory of databases that have no persistence directory, or a relative one. */
     public static final File DEFAULT_ROOT_DIRECTORY = Device.operatingSystem().equals("macOS")
             ? new File(System.getProperty("user.home", "."), "Library/Application Support/Ditto")
             : new File("").getAbsoluteFile();
 
-    /** The store, in calls that block. */
+    /** The blocking API of the store. */
     public final DittoBlockingStore store;
 
-    /** Sync with other peers, in calls that declare no exceptions but at {@code start}. */
+    /** The version 4 API of sync. Only {@code start} declares an exception. */
     public final DittoBlockingSync sync;
 
     /** The same as {@link #getPresence()}. */
@@ -67,10 +69,10 @@ public final class Ditto implements DittoResource {
     private boolean closed;
 
     /**
-     * Opens a database in the way of version 4, with what {@link DittoFactory#create} throws.
+     * Opens a database as version 4 does. Throws the same exceptions as {@link DittoFactory#create}.
      *
-     * @param dependencies tell the directory
-     * @param identity with whom it syncs; one with a token logs in by itself
+     * @param dependencies supplies the persistence directory
+     * @param identity selects the peers to sync with; an identity with a token logs in automatically
      */
     public Ditto(DittoDependencies dependencies, DittoIdentity identity) {
         this(configured(dependencies, identity));
@@ -123,12 +125,12 @@ public final class Ditto implements DittoResource {
         return store;
     }
 
-    /** The store, in calls that give stages. */
+    /** Returns the asynchronous API of the store. */
     public DittoStore getStore() {
         return stagedStore;
     }
 
-    /** Sync with other peers and with a server. */
+    /** Returns the API that controls sync with other peers and with a server. */
     public DittoSync getSync() {
         return stagedSync;
     }
@@ -138,37 +140,40 @@ public final class Ditto implements DittoResource {
         return legacyStore.collection(name);
     }
 
-    /** Calls back soon with the peers that this one is connected to, and again when there are others. */
+    /** Calls the callback with the connected peers soon after registration, and again whenever they change. */
     public DittoPeersObserver observePeers(DittoPeersCallback callback) {
         return legacyStore.observePeers(callback);
     }
 
-    /** Logins at the server of {@link DittoConfig.Connect.Server}; null for {@link DittoConfig.Connect.SmallPeersOnly}. */
+    /**
+     * Returns the authenticator for the server of {@link DittoConfig.Connect.Server}, or null for
+     * {@link DittoConfig.Connect.SmallPeersOnly}.
+     */
     public @Nullable DittoAuthenticator getAuth() {
         return auth;
     }
 
-    /** Who is there, and what this peer tells the others. */
+    /** Returns the presence API: the graph of connected peers, and the metadata that this peer shares with them. */
     public DittoPresence getPresence() {
         return presence;
     }
 
-    /** What the files of this instance take. */
+    /** Returns the API that reports the disk space used by this instance. */
     public DittoDiskUsage getDiskUsage() {
         return diskUsage;
     }
 
-    /** What servers are told about this device. */
+    /** Returns the API that controls what this device reports to servers about itself. */
     public DittoSmallPeerInfo getSmallPeerInfo() {
         return smallPeerInfo;
     }
 
-    /** What this was opened with; a private key reads {@code [REDACTED]}. */
+    /** Returns the configuration that this instance was opened with. A private key is replaced by {@code [REDACTED]}. */
     public DittoConfig getConfig() {
         return config.redacted();
     }
 
-    /** The absolute path of the directory with the data; also after {@link #close()}. */
+    /** Returns the absolute path of the persistence directory. Also works after {@link #close()}. */
     public String getAbsolutePersistenceDirectory() {
         return database.directory().toString();
     }
@@ -178,15 +183,15 @@ public final class Ditto implements DittoResource {
         return VERSION;
     }
 
-    /** What others see this device as; the host's name by default. */
+    /** Returns the name that other peers see for this device. Defaults to the host name. */
     public String getDeviceName() {
         return deviceName;
     }
 
     /**
-     * Names this device for people. Others see the name from the next start of sync on.
+     * Sets the human-readable name of this device. Other peers see it after the next start of sync.
      *
-     * @param name at most 24 bytes of UTF-8, the rest is cut off
+     * @param name truncated to 24 bytes of UTF-8
      * @throws DittoClosedException after {@link #close()}
      */
     public void setDeviceName(String name) {
@@ -195,16 +200,16 @@ public final class Ditto implements DittoResource {
         deviceName = Device.shortened(name);
     }
 
-    /** A copy of what is in force: changing it has no effect before {@link #setTransportConfig}. */
+    /** Returns a copy of the current transport configuration. Changes to the copy take effect only through {@link #setTransportConfig}. */
     public synchronized DittoTransportConfig getTransportConfig() {
         return transportConfig.copy();
     }
 
     /**
-     * Replaces the whole configuration, also while sync runs: then what cannot be had, a port in use for instance, is logged and told to those who
-     * {@link #observeTransportConditions observe}, and the rest is in force.
+     * Replaces the whole transport configuration. If sync is active and a part cannot be applied, such as a port that is in use, the
+     * failure is logged and reported to the listeners of {@link #observeTransportConditions}. The other parts still take effect.
      *
-     * @param replacement copied; a new {@link DittoTransportConfig} has every transport off
+     * @param replacement is copied; a new {@link DittoTransportConfig} has every transport disabled
      */
     public void setTransportConfig(DittoTransportConfig replacement) {
         Objects.requireNonNull(replacement, "transportConfig");
@@ -230,7 +235,7 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * Edits the configuration that is in force and applies it like {@link #setTransportConfig}.
+     * Edits the current transport configuration and applies it like {@link #setTransportConfig}.
      *
      * @param update called once, before this returns
      */
@@ -255,16 +260,17 @@ public final class Ditto implements DittoResource {
         });
     }
 
-    /** Hears of conditions of transports. */
+    /** Receives the conditions of transports. */
     @FunctionalInterface
     public interface TransportConditionListener {
         void onTransportConditionChanged(DittoTransportConditionEvent event) throws Exception;
     }
 
     /**
-     * Calls the listener with the condition of each transport soon, and when one has changed; one call at a time, on a thread of the SDK.
+     * Calls the listener with the condition of each transport soon after registration, and again whenever one changes. Calls are made one
+     * at a time, on an SDK thread.
      *
-     * @return ends it when cancelled
+     * @return a handle that stops the calls when cancelled
      */
     public DittoAsyncCancellable observeTransportConditions(TransportConditionListener listener) {
         Objects.requireNonNull(listener, "listener");
@@ -273,9 +279,9 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * Accepts a licence token, which is never needed.
+     * Accepts a licence token for compatibility. Ibid never needs one.
      *
-     * @throws DittoException.ActivationException {@code activation/license-token-verification-failed} for a blank one
+     * @throws DittoException.ActivationException {@code activation/license-token-verification-failed} if the token is blank
      */
     public void setOfflineOnlyLicenseToken(String token) throws DittoException {
         Objects.requireNonNull(token, "token");
@@ -319,9 +325,11 @@ public final class Ditto implements DittoResource {
     }
 
     /**
-     * Refuses new calls, finishes statements and transactions that were given (for at most 10 s, then they are rolled back), stops sync,
-     * closes observers and subscriptions, gives the directory free. Idempotent; a second call waits for the first. Called from the function
-     * of a transaction it returns before all of that is done, because it does not wait for its caller.
+     * Closes the database. Rejects new calls, and waits up to 10 s for submitted statements and transactions before it rolls them back.
+     * Then stops sync, closes observers and subscriptions, and unlocks the directory.
+     *
+     * <p>Idempotent: a second call waits for the first. A call from inside a transaction function returns before closing has finished,
+     * because it cannot wait for its own caller.
      */
     @Override
     public void close() {

@@ -16,8 +16,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * A content that is on this device, and stays here until this is closed, whatever becomes of the documents with its token. May be given as
- * an argument of a statement: the document gets the token. Thread-safe.
+ * An attachment whose content is on this device. The content is kept until this object is closed, even if no document holds its token any
+ * more. Passing an attachment as a statement argument stores its token in the document. Thread-safe.
  */
 public final class DittoAttachment implements Closeable {
     private final HeldContent content;
@@ -28,22 +28,22 @@ public final class DittoAttachment implements Closeable {
         this.token = token;
     }
 
-    /** Names the content: a hash of it, 46 characters. */
+    /** Returns the id: a hash of the content, 46 characters long. */
     public String getId() {
         return token.getId();
     }
 
-    /** Bytes of the content. */
+    /** Returns the length of the content in bytes. */
     public DittoULong getLength() {
         return token.getLength();
     }
 
-    /** The texts that were given with it; empty when none were. */
+    /** Returns the metadata that the attachment was created with; empty if there was none. */
     public DittoCborSerializable.Dictionary getMetadata() {
         return token.getMetadata();
     }
 
-    /** What documents hold in its place. */
+    /** Returns the token, which documents hold in place of the content. */
     public DittoAttachmentToken getToken() {
         return token;
     }
@@ -70,7 +70,7 @@ public final class DittoAttachment implements Closeable {
     }
 
     /**
-     * The bytes of the content, read as they are asked for. Whoever gets the stream closes it; until then the content stays, even when this
+     * Returns a stream that reads the content on demand. The caller must close it. The content is kept until then, even if this attachment
      * is closed.
      *
      * @throws DittoException {@code store/attachment-not-found} when this is closed
@@ -86,9 +86,10 @@ public final class DittoAttachment implements Closeable {
     /**
      * Writes the content to a new file. Blocks.
      *
-     * @param path of a file that does not exist, in a directory that does
-     * @throws DittoException {@code io/already-exists} when there is such a file, {@code io/not-found} when there is no such directory,
-     *     {@code io/permission-denied}, or {@code io/operation-failed}, for instance when the disk is full: then nothing is left of it
+     * @param path a file that does not exist yet, in an existing directory
+     * @throws DittoException {@code io/already-exists} if the file exists, {@code io/not-found} if the directory does not,
+     *     {@code io/permission-denied}, or {@code io/operation-failed}, for instance if the disk is full; in that case no partial file is
+     *     left
      */
     public void copyToPath(String path) throws DittoException {
         Path file = Path.of(Objects.requireNonNull(path, "path"));
@@ -119,7 +120,7 @@ public final class DittoAttachment implements Closeable {
         }
     }
 
-    /** Lets go of the content. Idempotent. */
+    /** Releases the content. Idempotent. */
     @Override
     public void close() {
         content.close();

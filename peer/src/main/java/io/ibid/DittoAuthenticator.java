@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logins at the server of {@link DittoConfig.Connect.Server}. While sync is active and nobody is logged in, and again at half of a login's
- * life, the expiration handler is asked to log in; sync with the server begins when it has. Thread-safe.
+ * Logs in to the server of {@link DittoConfig.Connect.Server}. The expiration handler is called to log in while sync is active and no user
+ * is logged in, and again halfway through a login's lifetime. Sync with the server starts after the login. Thread-safe.
  */
 public final class DittoAuthenticator {
     private static final long LOOK_MS = 500;
@@ -52,7 +52,7 @@ public final class DittoAuthenticator {
         database.sync().logins().whenRefused(watch::look);
     }
 
-    /** Logs in when that is needed. */
+    /** Called when a login is needed. */
     @FunctionalInterface
     public interface ExpirationHandler {
 
@@ -65,43 +65,43 @@ public final class DittoAuthenticator {
         CompletionStage<Void> onExpiration(Ditto ditto, Duration timeUntilExpiration) throws Exception;
     }
 
-    /** Hears how a login ended. */
+    /** Receives the outcome of a login. */
     @FunctionalInterface
     public interface LoginCallback {
         void onLogin(@Nullable DittoException exception) throws Exception;
     }
 
-    /** Hears how a login ended, and what the server has to say about it as JSON. */
+    /** Receives the outcome of a login, and the server's client info as JSON. */
     @FunctionalInterface
     public interface LoginCallbackWithClientInfoJSON {
         void onLogin(@Nullable String clientInfoJson, @Nullable DittoException exception) throws Exception;
     }
 
-    /** Cleans up after a logout, by evicting what the user had, for example. */
+    /** Cleans up after a logout, for example by evicting the user's documents. */
     @FunctionalInterface
     public interface LogoutCleanup {
         void onLogout(Ditto ditto) throws Exception;
     }
 
-    /** Hears of another status. */
+    /** Receives changes of the authentication status. */
     @FunctionalInterface
     public interface StatusListener {
         void onStatusChanged(DittoAuthenticationStatus status) throws Exception;
     }
 
     /**
-     * How a login ended.
+     * The outcome of a login.
      *
-     * @param clientInfoJson what the server has to say, also about a failure; JSON
-     * @param exception null when it succeeded
+     * @param clientInfoJson the server's client info as JSON, which a failed login may also have
+     * @param exception null if the login succeeded
      */
     public record LoginResult(
             @Nullable String clientInfoJson, @Nullable DittoException exception) {}
 
     /**
-     * Sets who logs in when that is needed.
+     * Sets the handler that is called when a login is needed.
      *
-     * @param handler has to be set before sync is started; null: nobody, and the next start fails
+     * @param handler must be set before sync is started; with null, the next start fails
      */
     public synchronized void setExpirationHandler(@Nullable ExpirationHandler handler) {
         this.handler = handler;
@@ -111,7 +111,7 @@ public final class DittoAuthenticator {
         }
     }
 
-    /** What was set; null at first. */
+    /** Returns the expiration handler, or null if none is set. */
     public @Nullable ExpirationHandler getExpirationHandler() {
         return handler;
     }
@@ -147,12 +147,13 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * Logs in; sync with the server begins at once when it is active.
+     * Logs in. If sync is active, sync with the server starts at once.
      *
-     * @param token what the provider knows the user by
-     * @param provider who checks it; {@link DittoAuthenticationProvider#development} for the token of {@code ibid serve --dev-token}
-     * @return how it ended. A refusal, and a server that does not answer, are the value of the stage ({@code
-     *     authentication/failed-to-authenticate} in {@link LoginResult#exception}), not its failure
+     * @param token the credential that identifies the user to the provider
+     * @param provider verifies the token; use {@link DittoAuthenticationProvider#development} for the token of
+     *     {@code ibid serve --dev-token}
+     * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage: {@link LoginResult#exception}
+     *     then holds {@code authentication/failed-to-authenticate}
      */
     public CompletionStage<LoginResult> login(String token, DittoAuthenticationProvider provider) {
         Objects.requireNonNull(token, "token");
@@ -291,16 +292,16 @@ public final class DittoAuthenticator {
         }
     }
 
-    /** Whether somebody is logged in now, also by a login of an earlier process. */
+    /** Returns the current authentication status. A login from an earlier process counts. */
     public DittoAuthenticationStatus getStatus() {
         Logins.Login login = database.sync().logins().current(server);
         return login == null ? NOBODY : new DittoAuthenticationStatus(true, login.userId());
     }
 
     /**
-     * Calls the listener with the status soon, and within half a second when it has changed; on a thread of the SDK.
+     * Calls the listener with the status soon after registration, and within half a second of each change, on an SDK thread.
      *
-     * @return ends it when cancelled
+     * @return a handle that stops the calls when cancelled
      */
     public DittoAsyncCancellable observeStatus(StatusListener listener) {
         Objects.requireNonNull(listener, "listener");

@@ -19,11 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store with calls that block: {@code ditto.store}. A call runs on the caller's thread and returns when the result is durable and
- * visible. Failures are {@link DittoException}s.
+ * The blocking API of the store: {@code ditto.store}. A call runs on the caller's thread and returns when the result is durable and
+ * visible. Failures are thrown as {@link DittoException}s.
  */
 public final class DittoBlockingStore {
-    /** The active observers: a view that cannot be changed. */
+    /** An unmodifiable view of the active observers. */
     public final Set<DittoObserver> observers;
 
     private final DittoStore store;
@@ -46,12 +46,12 @@ public final class DittoBlockingStore {
     }
 
     /**
-     * Runs a statement on this thread.
+     * Runs a statement on the calling thread.
      *
      * @param query DQL, with {@code :name} in place of values
-     * @param arguments the values by their names without the colon, see {@link DittoStore#executeRaw(String, Map)}; null: none
-     * @return what it gave. What it wrote is durable, and the next call sees it
-     * @throws DittoException what the stage of {@link DittoStore#executeRaw(String, Map)} fails with
+     * @param arguments the values by parameter name, without the colon, or null for none; see {@link DittoStore#executeRaw(String, Map)}
+     * @return the result. The statement's writes are durable, and visible to the next call
+     * @throws DittoException for the same failures as the stage of {@link DittoStore#executeRaw(String, Map)}
      */
     public DittoQueryResult execute(String query, @Nullable Map<String, ?> arguments) {
         Objects.requireNonNull(query, "query");
@@ -143,7 +143,7 @@ public final class DittoBlockingStore {
         return store.registerObserver(query, arguments, listener);
     }
 
-    /** A collection for the API before DQL; it need not exist yet. */
+    /** Returns a collection of the legacy query builder. The collection need not exist yet. */
     public DittoCollection collection(String name) {
         return legacy.collection(name);
     }
@@ -153,12 +153,12 @@ public final class DittoBlockingStore {
         return legacy.collection(name);
     }
 
-    /** The collections that have documents here. */
+    /** Returns the collections that have documents in the local store. */
     public DittoPendingCollectionsOperation collections() {
         return legacy.collections();
     }
 
-    /** The names of the collections that have documents here, sorted. */
+    /** Returns the sorted names of the collections that have documents in the local store. */
     public List<String> collectionNames() {
         return legacy.collectionNames();
     }
@@ -169,10 +169,10 @@ public final class DittoBlockingStore {
     }
 
     /**
-     * Writes several documents atomically: other peers, observers and a crash see all of the writes or none.
+     * Writes several documents atomically: other peers, observers and crash recovery see all of the writes or none.
      *
-     * @param hint the transaction's name in the log when it takes long
-     * @return what was written, in order
+     * @param hint identifies the transaction in the log if it is slow
+     * @return the writes that were made, in order
      */
     public List<DittoWriteTransactionResult> write(@Nullable String hint, DittoWriteTransactionCallback work) {
         return legacy.write(hint, work);
@@ -228,14 +228,14 @@ public final class DittoBlockingStore {
         return store.attachments().create(content, metadata);
     }
 
-    /** Begins to bring the content of a token here, and tells the handler how it goes. */
+    /** Starts fetching the content of an attachment, and reports progress and the outcome to the handler. */
     public DittoAttachmentFetcher fetchAttachment(
             DittoAttachmentToken token, DittoAttachmentFetchEventHandler handler) {
         Objects.requireNonNull(token, "token");
         return store.attachments().fetch(token, handler);
     }
 
-    /** Likewise, with the token as a document holds it. */
+    /** Starts fetching the content of an attachment, given its token as a document holds it. */
     public DittoAttachmentFetcher fetchAttachment(Map<String, ?> token, DittoAttachmentFetchEventHandler handler) {
         Objects.requireNonNull(token, "token");
         return store.attachments().fetch(DittoAttachmentToken.of(token), handler);

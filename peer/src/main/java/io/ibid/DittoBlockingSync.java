@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The same as {@link DittoSync}, in the shape of version 4: {@code ditto.sync}. */
+/** The version 4 form of {@link DittoSync}: {@code ditto.sync}. */
 public final class DittoBlockingSync {
-    /** The active subscriptions: a view that cannot be changed. */
+    /** An unmodifiable view of the active subscriptions. */
     public final Set<DittoSyncSubscription> subscriptions;
 
     private final DittoSync sync;

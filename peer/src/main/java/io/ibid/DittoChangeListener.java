@@ -3,7 +3,7 @@ package io.ibid;
 import io.ibid.legacy.KotlinCallback;
 import org.jspecify.annotations.Nullable;
 
-/** Hears the newest result of an observed query. It may keep the result and its items. */
+/** Receives the latest result of an observed query. The listener may keep the result and its items. */
 @FunctionalInterface
 @SuppressWarnings("FunctionalInterfaceMethodChanged") // does the same and returns nothing
 public interface DittoChangeListener extends KotlinCallback<DittoQueryResult> {

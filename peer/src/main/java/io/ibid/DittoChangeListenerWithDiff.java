@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Hears the newest result of an observed query, and how it differs from the one it heard before. */
+/** Receives the latest result of an observed query, and its diff from the previously delivered result. */
 @FunctionalInterface
 public interface DittoChangeListenerWithDiff {
     void onChange(DittoQueryResult result, DittoDiff diff) throws Exception;

@@ -1,16 +1,17 @@
 package io.ibid;
 
 /**
- * Hears the newest result of an observed query and how it differs from the one before, and asks for the next one when it can take it.
+ * Receives the latest result of an observed query and its diff from the previous one, with backpressure: the listener signals when it is
+ * ready for the next result.
  */
 @FunctionalInterface
 public interface DittoChangeListenerWithDiffAndNextSignal {
 
     /**
-     * There is a result.
+     * Receives a result.
      *
-     * @param signalNext to be run when the next result may come, now or later, on any thread. Nothing more is delivered until then;
-     *     running it again has no effect
+     * @param signalNext run it, now or later and on any thread, to allow the next result. No result is delivered until then. Running it
+     *     again has no effect
      */
     void onChange(DittoQueryResult result, DittoDiff diff, Runnable signalNext) throws Exception;
 }

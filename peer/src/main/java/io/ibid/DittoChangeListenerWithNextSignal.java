@@ -1,19 +1,19 @@
 package io.ibid;
 
 /**
- * Hears the newest result of an observed query, and asks for the next one when it can take it.
+ * Receives the latest result of an observed query, with backpressure: the listener signals when it is ready for the next result.
  *
- * <p>It extends {@link DittoChangeListenerWithDiff} so that a lambda of two parameters without types means this interface, which is then
- * the more specific one of the two.
+ * <p>Extends {@link DittoChangeListenerWithDiff} so that overload resolution picks this interface, the more specific one, for a lambda with
+ * two untyped parameters.
  */
 @FunctionalInterface
 public interface DittoChangeListenerWithNextSignal extends DittoChangeListenerWithDiff {
 
     /**
-     * There is a result.
+     * Receives a result.
      *
-     * @param signalNext to be run when the next result may come, now or later, on any thread. Nothing more is delivered until then;
-     *     running it again has no effect
+     * @param signalNext run it, now or later and on any thread, to allow the next result. No result is delivered until then. Running it
+     *     again has no effect
      */
     void onChange(DittoQueryResult result, Runnable signalNext) throws Exception;
 

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which database to open, and where. Immutable. */
+/** Specifies which database to open, where it is stored and how it connects. Immutable. */
 public final class DittoConfig {
     private static final String REDACTED = "[REDACTED]";
 
@@ -32,27 +32,30 @@ public final class DittoConfig {
         this.persistenceDirectory = persistenceDirectory;
     }
 
-    /** What all peers that sync with each other have in common. */
+    /** Returns the database id. Peers sync with each other only if they share it. */
     public String getDatabaseId() {
         return databaseId;
     }
 
-    /** With whom it syncs, and how they know each other. */
+    /** Returns the connection mode, which determines the peers to sync with and how they authenticate. */
     public Connect getConnect() {
         return connect;
     }
 
-    /** The directory of this database as it was given; null means {@code ditto-<database id>} in {@link Ditto#DEFAULT_ROOT_DIRECTORY}. */
+    /**
+     * Returns the persistence directory as it was configured. Null means {@code ditto-<database id>} in
+     * {@link Ditto#DEFAULT_ROOT_DIRECTORY}.
+     */
     public @Nullable File getPersistenceDirectory() {
         return persistenceDirectory == null ? null : new File(persistenceDirectory);
     }
 
-    /** {@link #getPersistenceDirectory} as text. */
+    /** Returns {@link #getPersistenceDirectory} as a string. */
     public @Nullable String getPersistenceDirectoryPath() {
         return persistenceDirectory;
     }
 
-    /** Settings that are kept and have no effect. */
+    /** Returns the experimental settings, which have no effect. */
     public Experimental getExperimental() {
         return experimental;
     }
@@ -92,7 +95,7 @@ public final class DittoConfig {
                 systemParameters);
     }
 
-    /** A copy for another directory; null: the default. */
+    /** A copy with another persistence directory; null selects the default. */
     public DittoConfig withPersistenceDirectory(@Nullable String path) {
         return new DittoConfig(databaseId, connect, path, experimental, systemParameters);
     }
@@ -136,7 +139,7 @@ public final class DittoConfig {
                 + systemParameters + "]";
     }
 
-    /** Whom this peer trusts and meets. */
+    /** The connection mode: which peers this peer trusts and connects to. */
     public sealed interface Connect {
 
         /**
@@ -164,7 +167,7 @@ public final class DittoConfig {
          */
         record SmallPeersOnly(@Nullable String privateKey) implements Connect {
 
-            /** Without the key. */
+            /** Omits the private key. */
             @Override
             public String toString() {
                 return "SmallPeersOnly[privateKey=" + (privateKey == null ? "null" : REDACTED) + "]";
@@ -172,7 +175,7 @@ public final class DittoConfig {
         }
     }
 
-    /** Settings without promises: a map that is kept and given back, and has no effect. */
+    /** Experimental settings. The map is kept and returned, but has no effect. */
     public static final class Experimental {
         private final Map<String, Object> settings;
 
@@ -204,13 +207,13 @@ public final class DittoConfig {
         public static final class Builder {
             private final Map<String, Object> settings = new TreeMap<>();
 
-            /** Any name with any value but null. */
+            /** Sets a setting of any name to a non-null value. */
             public Builder set(String name, Object value) {
                 settings.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(value, "value"));
                 return this;
             }
 
-            /** What was collected so far. */
+            /** Builds the settings. */
             public Experimental build() {
                 return new Experimental(settings);
             }
@@ -225,7 +228,11 @@ public final class DittoConfig {
         private Experimental experimental = new Experimental(Map.of());
         private Map<String, @Nullable Object> systemParameters = new TreeMap<>();
 
-        /** @param databaseId what all peers that sync with each other have in common: 1 to 64 letters, digits, {@code _} and {@code -} */
+        /**
+         * Starts a configuration.
+         *
+         * @param databaseId the id shared by all peers that sync with each other: 1 to 64 letters, digits, {@code _} and {@code -}
+         */
         public Builder(String databaseId) {
             this.databaseId = Objects.requireNonNull(databaseId, "databaseId");
         }
@@ -252,7 +259,10 @@ public final class DittoConfig {
             return connect(new Connect.Server(url));
         }
 
-        /** Peers sync with each other only. With a key they know each other by it, see {@link Connect.SmallPeersOnly}. */
+        /**
+         * Syncs with other peers only, without a server. If a key is given, the peers authenticate with it; see
+         * {@link Connect.SmallPeersOnly}.
+         */
         public Builder smallPeersOnlyConnect(@Nullable String privateKey) {
             return connect(new Connect.SmallPeersOnly(privateKey));
         }
@@ -281,9 +291,10 @@ public final class DittoConfig {
         }
 
         /**
-         * Where the data is kept. The directory is created when absent, and one process at a time can open it.
+         * Sets the directory that holds the data. It is created if absent, and only one process at a time can open it.
          *
-         * @param path a relative one is meant below {@link Ditto#DEFAULT_ROOT_DIRECTORY}; null, the default: {@code ditto-<database id>} there
+         * @param path a relative path is resolved against {@link Ditto#DEFAULT_ROOT_DIRECTORY}. Null, the default, means
+         *     {@code ditto-<database id>} in that directory
          */
         public Builder persistenceDirectory(@Nullable String path) {
             this.persistenceDirectory = path;
@@ -300,7 +311,7 @@ public final class DittoConfig {
             return persistenceDirectory(directory == null ? null : directory.toString());
         }
 
-        /** What was collected so far; whether it can be opened is found out by {@link DittoFactory#create}. */
+        /** Builds the configuration. Only {@link DittoFactory#create} finds out whether it can be opened. */
         public DittoConfig build() {
             return new DittoConfig(databaseId, connect, persistenceDirectory, experimental, systemParameters);
         }

@@ -9,11 +9,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a result differs from the one before it. An item is the same item as long as it has the same {@code _id}; items without one are told
- * apart by their whole content. Immutable.
+ * The difference between a result and the previous one. Items are identified by {@code _id}, or by their whole content if they have none.
+ * Immutable.
  *
- * <p>To make the new list out of the old one: take out what is deleted and what moves away; then, in ascending order, put what is inserted
- * and what moves in at its index in the new list, and replace what is updated. An item that is merely pushed along by others is no move.
+ * <p>To turn the old list into the new one, first remove the deleted and the moved items. Then, in ascending order, add the inserted and
+ * the moved items at their indices in the new list, and replace the updated items. An item whose index shifts only because of other items
+ * does not count as moved.
  */
 public final class DittoDiff {
     private final Set<Integer> insertions;
@@ -21,7 +22,7 @@ public final class DittoDiff {
     private final Set<Integer> updates;
     private final List<Move> moves;
 
-    /** No difference. */
+    /** Creates an empty diff. */
     public DittoDiff() {
         this(Difference.NONE);
     }
@@ -49,12 +50,12 @@ public final class DittoDiff {
         return deletions;
     }
 
-    /** Indices in the new list of items with another content than before, ascending; also of such that moved. */
+    /** Indices in the new list of the items whose content changed, ascending. Includes items that also moved. */
     public Set<Integer> getUpdates() {
         return updates;
     }
 
-    /** Items that are in another order with the others than before, by their indices in the new list. */
+    /** The items whose order relative to the other items changed, sorted by their indices in the new list. */
     public List<Move> getMoves() {
         return moves;
     }

@@ -14,16 +14,16 @@ import java.util.List;
 public class DittoDiffer implements AutoCloseable {
     private Differ differ = new Differ();
 
-    /** A differ that has seen nothing. */
+    /** Creates a differ with no previous items. */
     public DittoDiffer() {}
 
-    /** How these items differ from those of the last call; at the first call all are insertions. */
+    /** Returns the diff between the items of the previous call and these. On the first call, every item is an insertion. */
     public synchronized DittoDiff diff(List<? extends DittoQueryResultItem> items) {
         List<ResultRow> rows = items.stream().map(DittoQueryResultItem::row).toList();
         return new DittoDiff(differ.difference(rows));
     }
 
-    /** Forgets the last items. */
+    /** Releases the previous items. */
     @Override
     public synchronized void close() throws Exception {
         differ = new Differ();

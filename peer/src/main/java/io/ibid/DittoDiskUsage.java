@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.stream.Stream;
 
-/** What a database takes on disk. Thread-safe. */
+/** Reports the disk space that a database uses. Thread-safe. */
 public final class DittoDiskUsage {
     private static final long LOOK_MS = 1_000;
 
@@ -35,14 +35,20 @@ public final class DittoDiskUsage {
         return getCurrent();
     }
 
-    /** Calls the callback with the tree soon, and when it has changed, at most once a second; one call at a time. */
+    /**
+     * Calls the callback with the directory tree soon after registration, and then at most once a second when the tree changes. Calls are
+     * made one at a time.
+     */
     public DittoAsyncCancellable observe(DittoDiskUsageCallback callback) {
         Objects.requireNonNull(callback, "callback");
         Closed.require(database);
         return watches.watch(LOOK_MS, this::getCurrent, callback::onDiskUsageChanged)::cancel;
     }
 
-    /** The trees as a reactive stream: the newest one whenever it was asked for and has changed. */
+    /**
+     * Publishes the directory tree as a reactive stream. A subscriber receives the latest tree when it has requested one and the tree has
+     * changed.
+     */
     public Flow.Publisher<DittoDiskUsageItem> observe() {
         return watches.publisher(LOOK_MS, this::getCurrent);
     }

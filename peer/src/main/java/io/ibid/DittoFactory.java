@@ -22,13 +22,13 @@ public final class DittoFactory {
     private DittoFactory() {}
 
     /**
-     * Opens a database, or creates it. Local reads and writes work at once; nothing is sent or received before
-     * {@link DittoSync#start()}. Blocks while the files are read, some ten milliseconds usually.
+     * Opens a database, creating it if needed. Local reads and writes work at once; nothing is sent or received before
+     * {@link DittoSync#start()}. Blocks while the files are read, usually for tens of milliseconds.
      *
-     * @return open until it is closed, whether or not anybody keeps it
-     * @throws DittoException {@code store/persistence-directory-locked} when another process or instance has it open, {@code store/format},
-     *     {@code store/corrupt} or {@code store/backend} naming the directory, {@code validation/invalid} for a bad database id, server URL, private key
-     *     or system parameter
+     * @return the database, which stays open until it is closed, even if the application keeps no reference to it
+     * @throws DittoException {@code store/persistence-directory-locked} if another process or instance has the directory open;
+     *     {@code store/format}, {@code store/corrupt} or {@code store/backend}, naming the directory; {@code validation/invalid} for an
+     *     invalid database id, server URL, private key or system parameter
      */
     public static Ditto create(DittoConfig config) {
         return new Ditto(config);

@@ -47,7 +47,7 @@ public final class DittoLogger {
         return DittoLogLevel.of(ROUTER.minimum());
     }
 
-    /** What the application sees; the files are not concerned. */
+    /** Sets the minimum level of the lines that reach the application. The log files are not affected. */
     public static void setMinimumLogLevel(DittoLogLevel level) {
         ROUTER.setMinimum(Objects.requireNonNull(level, "level").level());
     }
@@ -57,23 +57,23 @@ public final class DittoLogger {
         return ROUTER.isEnabled();
     }
 
-    /** Whether the application sees anything at all; the files are not concerned. */
+    /** Enables or disables log output to the application. The log files are not affected. */
     public static void setEnabled(boolean on) {
         ROUTER.setEnabled(on);
     }
 
-    /** Replaces the callback. An instance that is closed removes it. */
+    /** Replaces the log callback. Closing an instance removes the callback. */
     public static void setCustomLogCallback(DittoLogCallback callback) {
         Objects.requireNonNull(callback, "callback");
         ROUTER.setCallback((level, message) -> callback.log(DittoLogLevel.of(level), message));
     }
 
-    /** Ends what {@link #setCustomLogCallback} has begun. */
+    /** Removes the callback of {@link #setCustomLogCallback}. */
     public static void unsetCustomLogCallback() {
         ROUTER.setCallback(null);
     }
 
-    /** Appends what the application sees to this file as well; null: to none. */
+    /** Also appends the lines that reach the application to this file; null turns that off. */
     public static void setLogFile(@Nullable String path) {
         ROUTER.setTextFile(path == null ? null : Path.of(path));
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Who is connected with whom, and what this peer tells the others about itself. Thread-safe. */
+/** Shows which peers are connected to each other, and shares this peer's metadata with them. Thread-safe. */
 public final class DittoPresence {
 
     private static final long LOOK_MS = 500;
@@ -47,7 +47,7 @@ public final class DittoPresence {
         database.mesh().introduce(Device.described(toldName, metadata.toJsonString()));
     }
 
-    /** Hears of changes of the graph. */
+    /** Receives changes of the presence graph. */
     @FunctionalInterface
     public interface PresenceGraphChangedListener {
         void onGraphChanged(DittoPresenceGraph graph) throws Exception;
@@ -75,9 +75,10 @@ public final class DittoPresence {
     }
 
     /**
-     * Calls the listener with the graph soon, and at most every half second when it has changed; one call at a time, on a thread of the SDK.
+     * Calls the listener with the graph soon after registration, and then at most every half second when the graph changes. Calls are made
+     * one at a time, on an SDK thread.
      *
-     * @return ends it when closed; until then it goes on, whether or not anybody keeps this object
+     * @return the observer, which stays active until it is closed, even if the application keeps no reference to it
      */
     public DittoPresenceObserver observe(PresenceGraphChangedListener listener) {
         Objects.requireNonNull(listener, "listener");
@@ -85,13 +86,15 @@ public final class DittoPresence {
         return watches.watch(LOOK_MS, this::getGraph, listener::onGraphChanged)::cancel;
     }
 
-    /** The graphs as a reactive stream: the newest one whenever it was asked for and has changed. */
+    /**
+     * Publishes the graph as a reactive stream. A subscriber receives the latest graph when it has requested one and the graph has changed.
+     */
     public Flow.Publisher<DittoPresenceGraph> observe() {
         return watches.publisher(LOOK_MS, this::getGraph);
     }
 
     /**
-     * Tells all peers of the mesh about this one, within about a second; kept in memory only, so set it after each start.
+     * Shares metadata with all peers of the mesh, within about a second. It is kept in memory only, so set it after each start.
      *
      * @param object at most 4,096 bytes of JSON; everybody in the mesh can read it
      * @throws DittoException.PresenceException {@code presence/metadata-too-large} beyond 4,096 bytes of JSON
@@ -133,7 +136,7 @@ public final class DittoPresence {
         setPeerMetadata(Metadata.parse(json, "peer metadata"));
     }
 
-    /** What was set; empty at first. */
+    /** Returns this peer's metadata; empty by default. */
     public DittoJsonSerializable.ObjectValue getPeerMetadata() {
         return metadata;
     }
@@ -143,7 +146,7 @@ public final class DittoPresence {
         return metadata.toJsonString();
     }
 
-    /** Decides about connections that are made from now on, in both directions; null, as at first, allows all. */
+    /** Sets the handler that approves future connections, both incoming and outgoing. Null, the default, allows all. */
     public void setConnectionRequestHandler(@Nullable ConnectionRequestHandler handler) {
         Closed.require(database);
         this.handler = handler;
@@ -169,7 +172,7 @@ public final class DittoPresence {
         answer.accept(allowed);
     }
 
-    /** What was set; null when all connections are allowed. */
+    /** Returns the connection request handler, or null if all connections are allowed. */
     public @Nullable ConnectionRequestHandler getConnectionRequestHandler() {
         return handler;
     }

@@ -4,7 +4,7 @@ import io.ibid.serialization.DittoCborSerializable;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What runs statements: a store or a transaction. */
+/** Runs statements. Implemented by the store and by transactions. */
 public interface DittoQueryExecuting {
 
     /** Runs a statement without arguments. */

@@ -61,7 +61,7 @@ public final class DittoQueryResult implements AutoCloseable {
     }
 
     /**
-     * The rows, in the order of ORDER BY if there is one, else in any. Empty for a statement that writes, unless it has RETURNING.
+     * Returns the rows, in ORDER BY order if the query has one and in unspecified order otherwise. Empty for a mutation without RETURNING.
      *
      * @throws DittoClosedException after {@link #close()}
      */
@@ -78,9 +78,10 @@ public final class DittoQueryResult implements AutoCloseable {
     }
 
     /**
-     * The commit of a statement that can write; the newest one when it changed nothing. {@link DittoSync#whenSynced} tells when others have it.
+     * Returns the commit id of a mutation, or the latest commit id if the mutation changed nothing. Pass it to {@link DittoSync#whenSynced}
+     * to learn when another peer has the commit. Ids increase with each commit of this device, with gaps.
      *
-     * @return null for a SELECT, and in a transaction until that has committed; grows with each commit of this device, with gaps
+     * @return null for a SELECT, and inside a transaction until it has committed
      */
     public @Nullable Long getCommitId() {
         return commitId.get();
@@ -108,7 +109,7 @@ public final class DittoQueryResult implements AutoCloseable {
         return List.copyOf(ids);
     }
 
-    /** {@link #mutatedDocumentIds()} in the form of version 5; a text answers {@code asString()}. */
+    /** {@link #mutatedDocumentIds()} in the form of version 5. Read a string id with {@code asString()}. */
     public Set<? extends DittoCborSerializable> getMutatedDocumentIds() {
         Set<DittoCborSerializable> ids = new LinkedHashSet<>();
         mutatedIds.forEach(id -> ids.add(Values.wrapped(id)));

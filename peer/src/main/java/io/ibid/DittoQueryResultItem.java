@@ -7,7 +7,7 @@ import io.ibid.serialization.DittoCborSerializable;
 import java.io.Closeable;
 import org.jspecify.annotations.Nullable;
 
-/** One row of a result: a document, or what a projection made of it. */
+/** One row of a result: a document or a projection. */
 public final class DittoQueryResultItem implements Closeable {
     private volatile @Nullable ResultRow row;
     private volatile DittoCborSerializable.@Nullable Dictionary value;
@@ -17,11 +17,11 @@ public final class DittoQueryResultItem implements Closeable {
     }
 
     /**
-     * The content; read at the first call and kept. It stays when the item is closed.
+     * Returns the content, which is decoded on the first call and cached. The returned value stays valid after the item is closed.
      *
-     * @return with static type {@code Dictionary} its {@code get(name)} gives a value with {@code asString()} and the like; assigned to a {@code
-     *     Map<String, Object>} it gives plain objects
-     * @throws DittoClosedException when this item or its result is closed
+     * @return as a {@code Dictionary}, its {@code get(name)} returns a value with accessors such as {@code asString()}; assigned to a
+     *     {@code Map<String, Object>}, it returns plain objects
+     * @throws DittoClosedException if this item or its result is closed
      */
     public DittoCborSerializable.Dictionary getValue() {
         DittoCborSerializable.Dictionary read = value;
@@ -32,9 +32,9 @@ public final class DittoQueryResultItem implements Closeable {
     }
 
     /**
-     * The content as an object of a class: a record, a bean or a map; what the class does not know is left out.
+     * Converts the content to a record, a bean or a map. Fields that the class does not declare are ignored.
      *
-     * @throws DittoException.ValidationException {@code validation/type-mismatch} when the class cannot hold it
+     * @throws DittoException.ValidationException {@code validation/type-mismatch} if the class cannot hold the content
      */
     public <T> T as(Class<T> type) throws DittoException {
         return getValue().as(type);
@@ -53,23 +53,23 @@ public final class DittoQueryResultItem implements Closeable {
         return open;
     }
 
-    /** Whether {@link #getValue()} has been read and is kept. */
+    /** Returns whether the content of {@link #getValue()} is decoded and cached. */
     public boolean isMaterialized() {
         return value != null;
     }
 
-    /** Reads the content now. */
+    /** Decodes and caches the content now. */
     public void materialize() {
         getValue();
     }
 
-    /** Lets the content go that {@link #getValue()} keeps. */
+    /** Releases the content that {@link #getValue()} has cached. */
     public void dematerialize() {
         value = null;
     }
 
     /**
-     * The content as JSON, without blanks; made anew at each call.
+     * Returns the content as compact JSON. The string is not cached.
      *
      * @throws DittoClosedException when this item or its result is closed
      */
@@ -84,7 +84,7 @@ public final class DittoQueryResultItem implements Closeable {
         return getJsonString();
     }
 
-    /** The content as canonical CBOR; made anew at each call. */
+    /** Returns the content as canonical CBOR. The bytes are not cached. */
     public byte[] getCborData() {
         return Cbor.encode(content());
     }
@@ -94,7 +94,7 @@ public final class DittoQueryResultItem implements Closeable {
         return getCborData();
     }
 
-    /** Lets the content go; what {@link #getValue()} has given stays. Idempotent. */
+    /** Releases the content. Values that {@link #getValue()} has returned stay valid. Idempotent. */
     @Override
     public void close() {
         row = null;

@@ -49,12 +49,12 @@ public final class DittoSmallPeerInfo {
         return DittoJsonSerializable.of(Map.of());
     }
 
-    /** Whether a server is told; true by default. */
+    /** Returns whether this device reports to servers; true by default. */
     public boolean isEnabled() {
         return enabled;
     }
 
-    /** Takes effect within a second; what a server has been told stays there. */
+    /** Enables or disables reporting within a second. Servers keep what was already reported. */
     public void setEnabled(boolean enabled) {
         Closed.require(database);
         this.enabled = enabled;
@@ -66,14 +66,14 @@ public final class DittoSmallPeerInfo {
         return scope;
     }
 
-    /** With {@code LocalPeerOnly} nobody is told. */
+    /** Sets the sync scope. With {@code LocalPeerOnly} nothing is reported. */
     public void setSyncScope(DittoSmallPeerInfoSyncScope scope) {
         Closed.require(database);
         this.scope = Objects.requireNonNull(scope, "scope");
         tell();
     }
 
-    /** What was set, also by an earlier launch. Unmodifiable. */
+    /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
         @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as the original's API has it
         Map<String, Object> map = (Map) metadata.toMap();

@@ -17,8 +17,9 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local store. Statements run in the order in which they were given; their stages complete after the result is durable and visible,
- * on threads of their own, and fail with a {@link DittoException}. Nothing here waits for other peers: observe what arrives later.
+ * The asynchronous API of the local store. Statements run in the order in which they were submitted. Their stages complete on SDK threads
+ * once the result is durable and visible, or fail with a {@link DittoException}. No call waits for other peers; register an observer to see
+ * changes that arrive later.
  */
 public final class DittoStore implements DittoQueryExecuting {
     private final StoreObservers observers;
@@ -73,11 +74,12 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement and completes with what the handler makes of its result.
+     * Runs a statement and passes its result to the handler.
      *
-     * @param arguments as {@link #executeRaw(String, Map)} takes them
-     * @param handler called once, on a thread of the SDK; it may keep the result and its items
-     * @return fails as {@link #executeRaw(String, Map)} does, or with what the handler throws
+     * @param arguments as for {@link #executeRaw(String, Map)}
+     * @param handler called once, on an SDK thread; it may keep the result and its items
+     * @return a stage of the handler's return value. It fails as for {@link #executeRaw(String, Map)}, or with the exception that the
+     *     handler throws
      */
     public <R> CompletionStage<R> execute(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
@@ -98,10 +100,12 @@ public final class DittoStore implements DittoQueryExecuting {
      * Runs a statement.
      *
      * @param query DQL, with {@code :name} in place of values
-     * @param arguments the values by their names without the colon: null, texts, numbers, booleans, {@code byte[]}, lists, maps with texts as keys, attachments,
-     *     their tokens and values of {@link DittoCborSerializable}. Null, like an empty map: none
-     * @return the result. The stage fails with a {@link DittoException.StoreException}: {@code query/invalid} with line and column,
-     *     {@code query/parameter} for an argument that is missing, {@code query/arguments-invalid} for one that cannot be a value, {@code store/closed}
+     * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null, a string, a number,
+     *     a boolean, a {@code byte[]}, a list, a map with string keys, an attachment, an attachment token or a value of
+     *     {@link DittoCborSerializable}
+     * @return a stage of the result. It fails with a {@link DittoException.StoreException}: {@code query/invalid} with line and column,
+     *     {@code query/parameter} for a missing argument, {@code query/arguments-invalid} for an argument that cannot be converted to a
+     *     value, or {@code store/closed}
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
         return statements.submit(query, arguments, result -> result);
@@ -116,28 +120,28 @@ public final class DittoStore implements DittoQueryExecuting {
         return StoreStatements.withArguments(arguments, values -> executeRaw(query, values));
     }
 
-    /** {@link #transaction(String, boolean, DittoTransactionFunction)} that may write and has no hint. */
+    /** {@link #transaction(String, boolean, DittoTransactionFunction)}, read-write and without a hint. */
     public <T> CompletionStage<DittoTransaction.Result<T>> transaction(DittoTransactionFunction<T> function) {
         return transactions.run(null, false, function);
     }
 
-    /** {@link #transaction(String, boolean, DittoTransactionFunction)} that may write. */
+    /** {@link #transaction(String, boolean, DittoTransactionFunction)}, read-write. */
     public <T> CompletionStage<DittoTransaction.Result<T>> transaction(
             @Nullable String hint, DittoTransactionFunction<T> function) {
         return transactions.run(hint, false, function);
     }
 
     /**
-     * Runs statements that count together or not at all. One transaction at a time may write, the others wait in the order in which they
-     * came; those that only read run beside it, on the newest state. The stage completes after the commit is durable and visible.
+     * Runs statements atomically. Read-write transactions run one at a time, in the order in which they were submitted. Read-only
+     * transactions run concurrently with them, on the latest state. The stage completes once the commit is durable and visible.
      *
-     * @param hint how the log calls it when it takes long; null: by a number
-     * @param isReadOnly whether mutations are refused in it, with {@code store/transaction-read-only}
-     * @param function executes statements in the transaction and says whether it shall {@link DittoTransaction.Result#commit commit}
-     * @return what the function has decided. It fails, and nothing has changed, with what the function throws or its stage fails with, with
-     *     {@code store/transaction-timeout} when a transaction that may write executes nothing for {@code transaction_idle_timeout_seconds},
-     *     with {@code query/execution} for a transaction that may write inside another one, and for a mutation that is given to the store
-     *     instead of the transaction
+     * @param hint identifies the transaction in the log if it is slow; if null, the log uses a number
+     * @param isReadOnly whether to reject mutations, with {@code store/transaction-read-only}
+     * @param function executes the statements and decides whether to {@link DittoTransaction.Result#commit commit}
+     * @return a stage of the function's decision. If it fails, nothing has changed. It fails with the exception of the function or of its
+     *     stage; with {@code store/transaction-timeout} if a read-write transaction executes nothing for
+     *     {@code transaction_idle_timeout_seconds}; and with {@code query/execution} for a read-write transaction nested in another, or for
+     *     a mutation submitted to the store instead of the transaction
      */
     public <T> CompletionStage<DittoTransaction.Result<T>> transaction(
             @Nullable String hint, boolean isReadOnly, DittoTransactionFunction<T> function) {
@@ -145,11 +149,12 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * The values that concurrent writes of several peers have left in one field, what a SELECT shows first. One element when nobody
-     * disagrees, none when the document or the field does not exist. A write to the field settles it.
+     * Returns the values that concurrent writes of several peers have left in one field, starting with the value that SELECT shows. There
+     * is one value if there is no conflict, and none if the document or the field does not exist. A write to the field resolves the
+     * conflict.
      *
-     * @param documentId the {@code _id}: text, an integer, a boolean, a list or a map
-     * @param path the names from the document's top down to the field
+     * @param documentId the {@code _id}: a string, an integer, a boolean, a list or a map
+     * @param path the field names from the root of the document to the field
      */
     public CompletionStage<List<DittoCborSerializable>> siblings(String collection, Object documentId, String... path) {
         return statements.siblings(collection, documentId, path.clone());
@@ -171,14 +176,14 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Calls the listener with the current result soon, and with the newest one after each commit that changes it, local or from
-     * another peer: one call at a time, never on the caller's thread, intermediate states left out when the listener is slow. What the listener throws is logged and
-     * given to the default handler of uncaught exceptions, and the next result comes all the same.
+     * Calls the listener with the current result soon after registration, and with the latest result after each local or remote commit that
+     * changes it. Calls are made one at a time, never on the caller's thread. A slow listener skips intermediate results. An exception from
+     * the listener is logged and passed to the default uncaught exception handler, and delivery continues.
      *
-     * @param query a SELECT; without ORDER BY the order of the items is not fixed
-     * @param arguments as {@link #executeRaw(String, Map)} takes them
-     * @return ends it when closed; until then it goes on, whether or not anybody keeps this object
-     * @throws DittoException {@code query/unsupported} for anything but a SELECT, and what else is wrong with the query
+     * @param query a SELECT; without ORDER BY the order of the items is unspecified
+     * @param arguments as for {@link #executeRaw(String, Map)}
+     * @return the observer, which stays active until it is closed, even if the application keeps no reference to it
+     * @throws DittoException {@code query/unsupported} for any statement but a SELECT, or the error of an invalid query
      */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListener listener) throws DittoException {
@@ -199,8 +204,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #registerObserver(String, Map, DittoChangeListener)}, but after a call the next one waits until the listener asks for it, on any
-     * thread; if it never does, that was the last one.
+     * {@link #registerObserver(String, Map, DittoChangeListener)} with backpressure: after each call, no further result is delivered until
+     * the listener signals for it, on any thread.
      */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithNextSignal listener)
@@ -220,7 +225,7 @@ public final class DittoStore implements DittoQueryExecuting {
         return observers.addWithDiff(query, arguments, listener);
     }
 
-    /** {@link #registerObserver(String, Map, DittoChangeListener)}, with how each result differs from the one that the listener was given before. */
+    /** {@link #registerObserver(String, Map, DittoChangeListener)}, with the diff between each result and the previously delivered one. */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithDiff listener)
             throws DittoException {
@@ -240,7 +245,10 @@ public final class DittoStore implements DittoQueryExecuting {
         return observers.addWithDiffAndSignal(query, arguments, listener);
     }
 
-    /** {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)}, with the difference, too. */
+    /**
+     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)}, with the diff between each result and the previously
+     * delivered one.
+     */
     public DittoStoreObserver registerObserver(
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithDiffAndNextSignal listener)
             throws DittoException {
@@ -259,8 +267,8 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * The results of a query as a reactive stream: what the function makes of each. Every subscriber has an observer of its own and is
-     * given the newest result when it has asked for one; a query that cannot be observed is an error of the stream.
+     * Publishes the transformed results of a query as a reactive stream. Each subscriber has its own observer, and receives the latest
+     * result when it requests one. A query that cannot be observed fails the stream.
      *
      * @param transform must not return null
      */
@@ -280,12 +288,12 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Takes in what the stream gives, and closes it. When the stage is complete the content is on disk; it stays as long as the attachment is
-     * open or a document has its token.
+     * Creates an attachment from a stream, and closes the stream. When the stage completes, the content is on disk. It is kept while the
+     * attachment is open or a document holds its token.
      *
-     * @param metadata texts by their names, which become a part of the token; null: none
-     * @return the attachment, which whoever gets it closes. The stage fails with {@code store/failed-to-create-attachment} when the stream or
-     *     the disk fails, and with {@code validation/type-mismatch} when the metadata are not only texts
+     * @param metadata strings by name, which become part of the token; null for none
+     * @return a stage of the attachment, which the caller must close. It fails with {@code store/failed-to-create-attachment} if the stream
+     *     or the disk fails, and with {@code validation/type-mismatch} if a metadata value is not a string
      */
     public CompletionStage<DittoAttachment> newAttachment(InputStream content, @Nullable Map<String, ?> metadata) {
         Objects.requireNonNull(content, "content");
@@ -303,9 +311,9 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * {@link #newAttachment(InputStream, Map)} of a file, which is copied and stays as it is.
+     * {@link #newAttachment(InputStream, Map)} from a file, which is copied and left unchanged.
      *
-     * @return fails with {@code store/attachment-file-not-found} and {@code store/attachment-file-permission-denied}, too
+     * @return a stage that can also fail with {@code store/attachment-file-not-found} or {@code store/attachment-file-permission-denied}
      */
     public CompletionStage<DittoAttachment> newAttachment(String path, @Nullable Map<String, ?> metadata) {
         Objects.requireNonNull(path, "path");
@@ -338,19 +346,19 @@ public final class DittoStore implements DittoQueryExecuting {
         return newAttachment(file.toPath(), metadata);
     }
 
-    /** {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)} without telling how it goes. */
+    /** {@link #fetchAttachment(DittoAttachmentToken, DittoAttachmentFetchProgressHandler)} without progress reports. */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(DittoAttachmentToken token) {
         return fetchAttachment(token, null);
     }
 
     /**
-     * Brings the content of a token here, from whichever peer has it, however long that takes: also without sync, or when nobody has it now.
-     * What is here already comes at once.
+     * Fetches the content of an attachment from any peer that has it. There is no timeout: the fetch keeps waiting while sync is stopped or
+     * no peer has the content. Content that is already on this device is returned at once.
      *
-     * @param progress null: nobody is told how it goes
-     * @return the attachment, which whoever gets it closes, or that no document has the token any more. Cancelling the stage's future ends the
-     *     fetch. It fails with {@code store/attachment-token-invalid}, {@code store/failed-to-fetch-attachment} when its fetcher was closed, and
-     *     {@code store/closed}
+     * @param progress receives progress reports; may be null
+     * @return a stage of either the attachment, which the caller must close, or the report that no document holds the token any more.
+     *     Cancelling the stage's future cancels the fetch. The stage fails with {@code store/attachment-token-invalid}, with
+     *     {@code store/failed-to-fetch-attachment} if its fetcher was closed, or with {@code store/closed}
      */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(
             DittoAttachmentToken token, @Nullable DittoAttachmentFetchProgressHandler progress) {
@@ -358,7 +366,7 @@ public final class DittoStore implements DittoQueryExecuting {
         return attachments.fetch(token, progress);
     }
 
-    /** {@link #fetchAttachment(Map, DittoAttachmentFetchProgressHandler)} without telling how it goes. */
+    /** {@link #fetchAttachment(Map, DittoAttachmentFetchProgressHandler)} without progress reports. */
     public CompletionStage<DittoAttachmentFetchResult> fetchAttachment(Map<String, ?> token) {
         return fetchAttachment(token, null);
     }
@@ -369,7 +377,7 @@ public final class DittoStore implements DittoQueryExecuting {
         return attachments.fetch(token, progress);
     }
 
-    /** The fetches under way at this moment; closing one ends it. */
+    /** Returns the fetches that are in progress. Closing a fetcher cancels its fetch. */
     public Set<? extends DittoAttachmentFetcher> getAttachmentFetchers() {
         return attachments.fetchers();
     }

@@ -21,17 +21,17 @@ public final class DittoStoreObserver implements DittoObserver {
         this.forget = forget;
     }
 
-    /** As it was given. */
+    /** Returns the query as it was registered. */
     public String getQuery() {
         return query;
     }
 
-    /** As they were given; null when there were none. */
+    /** Returns the arguments as they were registered, or null if there were none. */
     public DittoCborSerializable.@Nullable Dictionary getArguments() {
         return Values.dictionaryOrNull(arguments);
     }
 
-    /** Whether it, or the instance, was closed. */
+    /** Returns whether this observer or its database was closed. */
     public boolean isClosed() {
         return observer.isClosed();
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sync with other peers. A peer receives what its own subscriptions select, and sends what those of the others select; nothing moves
- * before {@link #start()}. Thread-safe.
+ * Controls sync with other peers. A peer receives the documents that its own subscriptions select, and sends those that the other peers'
+ * subscriptions select. Nothing is transferred before {@link #start()}. Thread-safe.
  */
 public final class DittoSync {
     private final OpenDatabase database;
@@ -44,13 +44,12 @@ public final class DittoSync {
     }
 
     /**
-     * Listens and connects as the transport configuration says, after the statements that were given before. Does nothing when it is
-     * active already.
+     * Starts listening and connecting according to the transport configuration, after the statements that were already submitted. Does
+     * nothing if sync is active. If this method throws, no listener or connection is left open.
      *
-     * @throws DittoException {@code transport/listen-failed} when a configured port cannot be had, {@code transport/identity-required}
-     *     for a listener that is not on a loopback address while peers share no key, {@code
-     *     authentication/expiration-handler-missing} for an instance that connects to a server and cannot log in, {@code sdk/unsupported}
-     *     for HTTP without the server's library; nothing is open then
+     * @throws DittoException {@code transport/listen-failed} if a configured port cannot be bound; {@code transport/identity-required} for
+     *     a listener on a non-loopback address without a shared key; {@code authentication/expiration-handler-missing} if the instance
+     *     connects to a server and has no way to log in; {@code sdk/unsupported} for HTTP without the server library
      */
     public void start() throws DittoException {
         if (database.isClosed()) {
@@ -78,7 +77,7 @@ public final class DittoSync {
         }
     }
 
-    /** Closes all connections and stops listening. Subscriptions stay, and the store goes on working. Idempotent. */
+    /** Closes all connections and stops listening. Subscriptions stay registered, and the store keeps working. Idempotent. */
     public void stop() {
         if (auth != null) {
             auth.stopped();
@@ -86,25 +85,25 @@ public final class DittoSync {
         transports.stop();
     }
 
-    /** Whether it was started and not stopped since. */
+    /** Returns whether sync was started and has not been stopped since. */
     public boolean isActive() {
         return database.sync().isActive();
     }
 
     /**
-     * Completes when a partner has everything durably up to a commit of this peer that it may have: "my write has arrived there". Waits as
-     * long as that takes, also without a connection; {@code orTimeout} of its future ends it earlier.
+     * Completes when a remote peer has durably stored all changes that it is allowed to receive, up to the given local commit. There is no
+     * timeout, and the stage keeps waiting without a connection; use {@code orTimeout} on its future to limit the wait.
      *
-     * @param commitId of {@link DittoQueryResult#getCommitId}
-     * @param peerKey of {@link DittoPeer#getPeerKey}
-     * @return fails with {@code store/closed} only
+     * @param commitId from {@link DittoQueryResult#getCommitId}
+     * @param peerKey from {@link DittoPeer#getPeerKey}
+     * @return a stage that fails only with {@code store/closed}
      */
     public CompletionStage<Void> whenSynced(long commitId, String peerKey) {
         Objects.requireNonNull(peerKey, "peerKey");
         return arrivals.when(commitId, partner -> partner.get("_id").equals(Value.of(peerKey)));
     }
 
-    /** {@link #whenSynced} for any server: "my write is in the cloud". */
+    /** {@link #whenSynced} for any server: completes when a server has the commit. */
     public CompletionStage<Void> whenSyncedToServer(long commitId) {
         return arrivals.when(commitId, partner -> partner.get("role").equals(Value.of("server")));
     }
@@ -121,15 +120,16 @@ public final class DittoSync {
     }
 
     /**
-     * Wants what {@code SELECT * FROM collection [WHERE condition]} selects, from all peers, until the subscription is closed. What has
-     * arrived stays then.
+     * Subscribes to the documents that {@code SELECT * FROM collection [WHERE condition]} selects, from all peers. Closing the subscription
+     * keeps the documents already received.
      *
-     * @param query may name values as {@code :name}; the same query may be subscribed to several times, each ends by itself
-     * @param arguments the values by their names, as {@link DittoStore#executeRaw(String, Map)} takes them; null: none
-     * @return ends it when closed; until then it goes on, over stops of sync too, whether or not anybody keeps this object
-     * @throws DittoException {@code query/unsupported} for any other query and beyond the limits of subscriptions (4,094 different ones,
-     *     1,000,000 bytes each, 4 MiB together), {@code query/invalid}, {@code query/parameter} and {@code
-     *     query/arguments-invalid} as a statement has them, {@code store/closed}
+     * @param query DQL, with {@code :name} in place of values. A query may be registered several times; each subscription is closed
+     *     separately
+     * @param arguments the values by parameter name, as for {@link DittoStore#executeRaw(String, Map)}; null for none
+     * @return the subscription, which stays active until it is closed, even if sync is stopped or the application keeps no reference to it
+     * @throws DittoException {@code query/unsupported} for any other form of query, or beyond the subscription limits (4,094 distinct
+     *     subscriptions, 1,000,000 bytes each, 4 MiB in total); {@code query/invalid}, {@code query/parameter} or
+     *     {@code query/arguments-invalid} as for a statement; {@code store/closed}
      */
     public DittoSyncSubscription registerSubscription(String query, @Nullable Map<String, ?> arguments)
             throws DittoException {

@@ -26,12 +26,12 @@ public final class DittoSyncSubscription implements Closeable {
         this.forget = forget;
     }
 
-    /** As it was given. */
+    /** Returns the query as it was registered. */
     public String getQuery() {
         return query;
     }
 
-    /** As they were given; null when there were none. */
+    /** Returns the arguments as they were registered, or null if there were none. */
     public DittoCborSerializable.@Nullable Dictionary getArguments() {
         return Values.dictionaryOrNull(arguments);
     }
@@ -46,7 +46,7 @@ public final class DittoSyncSubscription implements Closeable {
         return getArguments();
     }
 
-    /** Whether it, or the instance, was closed. */
+    /** Returns whether this subscription or its database was closed. */
     public boolean isClosed() {
         return subscription.isClosed();
     }
@@ -62,7 +62,7 @@ public final class DittoSyncSubscription implements Closeable {
         forget.accept(this);
     }
 
-    /** Ends the wish; what has arrived stays. Idempotent. */
+    /** Cancels the subscription. Documents already received are kept. Idempotent. */
     @Override
     public void close() throws IOException {
         cancel();

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the function of a transaction executes its statements with. They run one after the other, in the order of the calls, and see each
- * other's writes; nobody else sees any before the commit. A statement that fails changes nothing, and the transaction goes on if its function does.
+ * Executes the statements of a transaction function. They run one at a time, in call order, and see each other's writes. The writes are
+ * invisible outside the transaction until it commits. A failed statement changes nothing, and the function may continue the transaction.
  */
 public final class DittoTransaction implements DittoQueryExecuting {
     private final DittoTransactionInfo info;
@@ -19,7 +19,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
         this.turn = turn;
     }
 
-    /** How the log calls it, and whether it may write. */
+    /** Returns the transaction's id and hint, and whether it is read-only. */
     public DittoTransactionInfo getInfo() {
         return info;
     }
@@ -51,7 +51,7 @@ public final class DittoTransaction implements DittoQueryExecuting {
         return execute(query, (Map<String, ?>) arguments, handler);
     }
 
-    /** Runs a statement and completes with what the handler makes of its result. */
+    /** Runs a statement and completes with the value that the handler returns for its result. */
     public <R> CompletionStage<R> execute(
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> handler) {
         Objects.requireNonNull(handler, "handler");
@@ -72,17 +72,17 @@ public final class DittoTransaction implements DittoQueryExecuting {
     /**
      * Runs a statement. The commit id of its result is null until the transaction has committed.
      *
-     * <p>The stage fails with {@code store/transaction-read-only} for a mutation in a transaction that only reads, with {@code
-     * store/transaction-timeout} when the transaction has executed nothing for too long, with {@code query/execution} after its end.
+     * <p>The stage fails with {@code store/transaction-read-only} for a mutation in a read-only transaction, with
+     * {@code store/transaction-timeout} if the transaction was idle for too long, and with {@code query/execution} if it has ended.
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Map<String, ?> arguments) {
         return turn.execute(query, arguments, result -> result);
     }
 
     /**
-     * How a transaction ends.
+     * The outcome of a transaction: commit or rollback.
      *
-     * @param <T> what it gives when it commits
+     * @param <T> the type of the value that a commit returns
      */
     public sealed interface Result<T extends @Nullable Object> {
 

@@ -2,12 +2,12 @@ package io.ibid;
 
 import java.util.concurrent.CompletionStage;
 
-/** What a transaction does. */
+/** The body of a transaction. */
 @FunctionalInterface
 public interface DittoTransactionFunction<T> {
 
     /**
-     * Executes statements with the transaction, and says at the end whether they count. What it throws, and a stage that fails, undo them.
+     * Executes statements in the transaction, and decides whether to commit. An exception or a failed stage rolls the transaction back.
      *
      * @return a stage of {@link DittoTransaction.Result#commit} or {@link DittoTransaction.Result#rollback}
      */

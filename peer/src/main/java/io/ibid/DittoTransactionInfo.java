@@ -2,7 +2,7 @@ package io.ibid;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is known of a transaction. Immutable. */
+/** Describes a transaction. Immutable. */
 public final class DittoTransactionInfo {
     private final String id;
     private final @Nullable String hint;
@@ -14,17 +14,17 @@ public final class DittoTransactionInfo {
         this.readOnly = readOnly;
     }
 
-    /** Names this transaction; unique within the process. */
+    /** Returns the transaction's id, which is unique within the process. */
     public String getId() {
         return id;
     }
 
-    /** How the log calls it when it takes long. */
+    /** Returns the hint that identifies the transaction in the log if it is slow. */
     public @Nullable String getHint() {
         return hint;
     }
 
-    /** Whether its mutations are refused. */
+    /** Returns whether the transaction rejects mutations. */
     public boolean isReadOnly() {
         return readOnly;
     }
