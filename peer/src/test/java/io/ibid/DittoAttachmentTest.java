@@ -338,7 +338,7 @@ class DittoAttachmentTest {
         Files.delete(files.resolve(ids.get(2)));
         assertThat(Inspection.run(options))
                 .extracting(Finding::toString)
-                .anySatisfy(line -> assertThat(line).contains(ids.get(0), "bytes from 196608"))
+                .anySatisfy(line -> assertThat(line).contains(ids.get(0), "chunk at offset 196608"))
                 .anySatisfy(line -> assertThat(line).contains(ids.get(1), "1000 bytes instead of 300001"))
                 .anySatisfy(line -> assertThat(line).contains(ids.get(2), "file is missing"))
                 .hasSize(3);

@@ -27,7 +27,8 @@ record Address(String host, int port) {
             port = -1;
         }
         if (host.isEmpty() || port < 0 || port > 65535) {
-            throw CommandFailure.usage(option + " " + text + " is no address like 127.0.0.1:4080");
+            throw CommandFailure.usage(
+                    option + " " + text + " is not a valid address; use HOST:PORT, such as 127.0.0.1:4080");
         }
         return new Address(host, port);
     }

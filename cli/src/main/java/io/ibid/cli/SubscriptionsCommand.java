@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid subscriptions}: what a running peer asks its partners for, and changes to it. */
+/** {@code ./ibid subscriptions}: lists, adds and removes the subscriptions of a running peer. */
 @Command(
         name = "subscriptions",
         description = {
-            "Show or change what a running peer or server asks its partners for.",
-            "Changes take effect at once and last until the process ends; what was received stays when a subscription is removed."
+            "List, add or remove the subscriptions of a running peer or server.",
+            "Changes take effect at once and last until the process ends. Removing a subscription keeps the documents already received."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -56,14 +56,14 @@ final class SubscriptionsCommand implements Callable<Integer> {
             names = "--args",
             paramLabel = "JSON",
             defaultValue = "{}",
-            description = "The arguments that the query names with a colon, as one JSON object.")
+            description = "Values of the query's :parameters, as one JSON object.")
     private String arguments;
 
     @Option(
             names = "--format",
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "How to list: a table, or one JSON object a line. Default: table.")
+            description = "Output format: a table, or one JSON object per line. Default: table.")
     private OutputFormat format;
 
     @Parameters(index = "0", paramLabel = "list|add|remove", description = "What to do.")
@@ -87,14 +87,14 @@ final class SubscriptionsCommand implements Callable<Integer> {
                             .put("query", Value.of(query()))
                             .put("args", given)
                             .build();
-                    out.println(changed(client, ADD, row).isEmpty() ? "was subscribed to already" : "subscribed");
+                    out.println(changed(client, ADD, row).isEmpty() ? "already subscribed" : "subscribed");
                 }
                 case REMOVE -> {
                     if (changed(client, REMOVE, ids(query(), given)).isEmpty()) {
                         throw CommandFailure.failure(
-                                "there is no such subscription to remove; those of the application itself stay");
+                                "there is no such subscription to remove; subscriptions that the application registered cannot be removed here");
                     }
-                    out.println("subscribed no more");
+                    out.println("unsubscribed");
                 }
             }
         }

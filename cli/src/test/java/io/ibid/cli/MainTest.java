@@ -95,7 +95,8 @@ class MainTest {
     @Test
     void a_demo_at_no_address_is_wrong_usage() {
         assertThat(run("demo", "--http", "1")).isEqualTo(2);
-        assertThat(err.toString()).isEqualTo("error: --http 1 is no address like 127.0.0.1:4080\n");
+        assertThat(err.toString())
+                .isEqualTo("error: --http 1 is not a valid address; use HOST:PORT, such as 127.0.0.1:4080\n");
     }
 
     @Test

@@ -44,7 +44,7 @@ class RefusalTest extends SessionScene {
         assertThat(refused(server, device, "clock")).isEqualTo(Value.of(2));
         assertThat(refused(server, device, "permission")).isEqualTo(Value.of(0));
         assertThat(Lab.process(server).database().sync().status().causalGaps()).containsEntry("cars", 2L);
-        assertThat(lastError(server, device)).contains("document far in cars", "ahead of the clock here");
+        assertThat(lastError(server, device)).contains("document far in cars", "ahead of the local clock");
     }
 
     @Test

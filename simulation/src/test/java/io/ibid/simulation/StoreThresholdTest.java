@@ -250,7 +250,7 @@ class StoreThresholdTest {
                         "UPDATE c SET w.x.y.z = 1",
                         "UPDATE c SET w.x.y = {'z': 1}")) {
                     assertThatThrownBy(() -> execute(begin(store), deeper))
-                            .hasMessageContaining("field path of 4 keys, where 1 to 3 are possible");
+                            .hasMessageContaining("its path has 4 keys; 1 to 3 are allowed");
                 }
             });
         }

@@ -101,7 +101,7 @@ public final class Demo {
     }
 
     private void conflict() {
-        out.println("Cutting all links. Everybody goes on, offline, with the same documents:");
+        out.println("Cutting all links. Each peer now edits the same documents offline:");
         out.flush();
         network.cut();
         List<Conflict> conflicts = Conflict.all();
@@ -113,12 +113,12 @@ public final class Demo {
         }
         network.mend();
         out.println();
-        out.println("Links are back. Waiting until all show the same …");
+        out.println("Links are back. Waiting for all peers to converge …");
         out.flush();
         long startedNs = System.nanoTime();
         Map<String, String> hashes = Agreement.await(network, conflicts, AGREEMENT_MS);
         long agreedMs = (System.nanoTime() - startedNs) / 1_000_000;
-        out.println("What became of it:");
+        out.println("The merged results:");
         Table outcomes = new Table(List.of("conflict", "outcome", "rule"));
         for (Conflict conflict : conflicts) {
             Value.Struct found = conflict.find(network.members().getFirst());

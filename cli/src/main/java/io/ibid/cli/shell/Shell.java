@@ -28,7 +28,7 @@ public final class Shell {
     static void at(Terminal terminal, StatementClient client, OutputFormat format, HistoryFile history)
             throws IOException {
         TerminalScreen screen = new TerminalScreen(terminal);
-        screen.out().println("Ibid shell on " + client.place() + ". .help explains, Ctrl-D leaves.");
+        screen.out().println("Ibid shell on " + client.place() + ". Type .help for help, Ctrl-D to exit.");
         new Prompt(terminal, new Session(client, screen, format), screen, history).run();
     }
 

@@ -107,7 +107,7 @@ public final class Exporter {
                 DocumentQuery query = new DocumentQuery(client, collection, where, feedback.cancellation())) {
             if (!query.hasTypes()) {
                 warnings.add(
-                        "the server is too old to tell the types of fields; counters, binary values and attachments are written as plain values");
+                        "the server is too old to report field types; counters, binary values and attachments are written as plain values");
             }
             for (TypedDocument document = query.next(); document != null; document = query.next()) {
                 document.types().forEach(this::warnOfLoss);
@@ -121,8 +121,8 @@ public final class Exporter {
     private void warnOfLoss(TypedDocument.TypedPath field) {
         String loss = switch (field.type()) {
             case COUNTER, PN_COUNTER -> "is a counter, and is written as a plain number";
-            case REGISTER -> "is a register, and is written as a plain object, which an import makes a map";
-            case MAP -> "is a map, and is written as a plain object, which an import makes an attachment token";
+            case REGISTER -> "is a register, and is written as a plain object, which an import reads as a map";
+            case MAP -> "is a map, and is written as a plain object, which an import reads as an attachment token";
             case BINARY -> "is binary, and is written as a Base64 text";
             case ATTACHMENT -> "is an attachment, and is written without its content";
         };
@@ -161,7 +161,7 @@ public final class Exporter {
         try (DocumentQuery query = new DocumentQuery(client, name, where, feedback.cancellation())) {
             if (!query.hasTypes()) {
                 throw CommandFailure.failure(
-                        "the server is too old to tell the types of fields; update it, or export its folder with --data");
+                        "the server is too old to report field types; update it, or export its folder with --data");
             }
             for (TypedDocument document = query.next(); document != null; document = query.next()) {
                 for (AttachmentId id : document.attachments()) {

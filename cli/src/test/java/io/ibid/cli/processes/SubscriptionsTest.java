@@ -33,7 +33,7 @@ class SubscriptionsTest {
             assertThat(team.command(peer, "subscriptions", "add", "SELECT * FROM orders"))
                     .isEqualTo("subscribed\n");
             assertThat(team.command(peer, "subscriptions", "add", "select * from `orders`"))
-                    .isEqualTo("was subscribed to already\n");
+                    .isEqualTo("already subscribed\n");
             team.awaitCount(peer, "SELECT _id FROM orders", ORDERS);
             team.await(
                     peer,
@@ -43,7 +43,7 @@ class SubscriptionsTest {
                     .contains("\"query\":\"SELECT * FROM `orders`\"", "\"state\":\"complete\"");
 
             assertThat(team.command(peer, "subscriptions", "remove", "SELECT * FROM orders"))
-                    .isEqualTo("subscribed no more\n");
+                    .isEqualTo("unsubscribed\n");
             team.awaitCount(peer, "SELECT * FROM system:sync_subscriptions", 0);
             server.http().require("UPDATE orders SET late = true WHERE n = 7");
             server.http().require("INSERT INTO other DOCUMENTS ({'_id': 'a'})");

@@ -151,7 +151,7 @@ class ImportTest {
             f.csv   ¦ sim~89000000000000000123~7                ¦ {'sim':'7'} {'sim':'89000000000000000123'} ¦ column sim
             f.csv   ¦ _id~1~1.10                                ¦ {'_id':'1'} {'_id':'1.10'} ¦ column _id
             f.csv   ¦ n~7~n/a                                   ¦ {'n':'n/a'} {'n':7} ¦ line 3: 'n/a' in the column n
-            f.csv   ¦ a,b~'7',7                                 ¦ {'a':'7','b':7} ¦ column a stands in quotes
+            f.csv   ¦ a,b~'7',7                                 ¦ {'a':'7','b':7} ¦ column a is quoted
             f.csv   ¦ n;p~1.700;2,5                             ¦ {'n':1700,'p':2.5} ¦
             f.csv   ¦ ip;n~192.168.100.200;1                    ¦ {'ip':'192.168.100.200','n':1} ¦
             f.csv   ¦ note~one; two~three~four                  ¦ {'note':'four'} {'note':'one; two'} {'note':'three'} ¦

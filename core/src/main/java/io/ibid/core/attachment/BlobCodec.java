@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The frames of the channel of attachments, see docs/wire.md. Reading is total: it throws nothing but {@link MalformedException}, and
+ * Encodes the attachment channel's frames (docs/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {
@@ -126,7 +126,7 @@ final class BlobCodec {
 
     private static BlobMessage message(int type, ByteReader in, byte[] frame) {
         if (type < WANT || type > DATA) {
-            throw new MalformedException("the unknown message " + type);
+            throw new MalformedException("unknown message type " + type);
         }
         AttachmentId id = AttachmentId.of(in.bytes(AttachmentId.LENGTH));
         return switch (type) {
@@ -139,7 +139,8 @@ final class BlobCodec {
             case HAVE -> {
                 long length = in.varint();
                 if (length < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length)) {
-                    throw new MalformedException("a content of " + Long.toUnsignedString(length) + " bytes");
+                    throw new MalformedException(
+                            "invalid attachment length of " + Long.toUnsignedString(length) + " bytes");
                 }
                 byte[] root = in.bytes(TreeHash.BYTES);
                 yield new BlobMessage.Have(
@@ -155,7 +156,7 @@ final class BlobCodec {
                 int from = in.varint(Integer.MAX_VALUE);
                 int count = in.varint(Integer.MAX_VALUE - from);
                 if (count == 0) {
-                    throw new MalformedException("an ASK for nothing");
+                    throw new MalformedException("an ASK with no chunks");
                 }
                 yield new BlobMessage.Ask(id, new BlobMessage.Range(from, count));
             }
@@ -173,7 +174,7 @@ final class BlobCodec {
     private static int length(ByteReader in, int max) {
         int length = in.count(1);
         if (length > max) {
-            throw new MalformedException(length + " bytes where at most " + max + " may be");
+            throw new MalformedException(length + " bytes exceed the limit of " + max);
         }
         return length;
     }
@@ -185,7 +186,7 @@ final class BlobCodec {
     private static DocumentKey reference(ByteReader in) {
         String collection = in.text();
         if (collection.length() > COLLECTION_BYTES_MAX) {
-            throw new MalformedException("the name of a collection of " + collection.length() + " characters");
+            throw new MalformedException("a collection name of " + collection.length() + " characters is too long");
         }
         return new DocumentKey(collection, DocumentId.ofBytes(blob(in, DocumentId.BYTES_MAX)));
     }
@@ -195,7 +196,7 @@ final class BlobCodec {
         int size = in.count(2);
         if (ChannelThreshold.ATTACHMENT_OFFERED_RANGES.isExceededBy(size)) {
             throw new MalformedException(
-                    size + " ranges where at most " + ChannelThreshold.ATTACHMENT_OFFERED_RANGES.value() + " may be");
+                    size + " ranges exceed the limit of " + ChannelThreshold.ATTACHMENT_OFFERED_RANGES.value());
         }
         List<BlobMessage.Range> ranges = new ArrayList<>(size);
         int end = 0;

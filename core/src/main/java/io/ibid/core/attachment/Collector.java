@@ -66,7 +66,7 @@ final class Collector {
                         .retainAll(
                                 new TreeSet<>(found.stream().map(Candidate::id).toList()));
             } else {
-                LOG.warn("Looking for attachments to forget has failed: {}", failure.getMessage());
+                LOG.warn("Attachment garbage collection failed: {}", failure.getMessage());
             }
         });
     }

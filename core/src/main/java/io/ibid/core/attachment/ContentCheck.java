@@ -53,7 +53,7 @@ public final class ContentCheck {
 
     private @Nullable String problem(AttachmentId id, BlobTable.Head head) {
         if (head.length() < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(head.length())) {
-            return "its length of " + head.length() + " bytes cannot be";
+            return "its length of " + head.length() + " bytes is invalid";
         }
         Shape shape = new Shape(head.length());
         Leaves leaves = new Leaves(shape);
@@ -67,7 +67,7 @@ public final class ContentCheck {
         byte[] root = hash.root(leaves.nodes(hash));
         if (!Arrays.equals(root, head.root())
                 || !AttachmentId.ofContent(root, head.length()).equals(id)) {
-            return "its hashes are not those of this id";
+            return "its hashes do not match its id";
         }
         if (head.isFile() && blobs.length(id.toString()) != head.length()) {
             long length = blobs.length(id.toString());
@@ -81,7 +81,7 @@ public final class ContentCheck {
             try {
                 byte[] bytes = content.read(Shape.offset(chunk), Shape.CHUNK_BYTES);
                 if (!leaves.isChunk(hash, chunk, bytes, 0, bytes.length)) {
-                    return "the bytes from " + Shape.offset(chunk) + " on are not what was kept";
+                    return "the chunk at offset " + Shape.offset(chunk) + " does not match its hash";
                 }
             } catch (IbidException e) {
                 return String.valueOf(e.getMessage());

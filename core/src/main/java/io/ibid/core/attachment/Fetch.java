@@ -71,7 +71,8 @@ final class Fetch {
     static IbidException wrongLength(AttachmentId id, long told, long real) {
         return new IbidException(
                 ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID,
-                "The token of the attachment " + id + " tells of " + told + " bytes; its content has " + real);
+                "The token of the attachment " + id + " gives a length of " + told + " bytes, but its content has "
+                        + real);
     }
 
     @Nullable
@@ -94,7 +95,7 @@ final class Fetch {
             return;
         }
         if (!AttachmentId.ofContent(have.root(), have.length()).equals(id)) {
-            lied(peer, "says that " + id + " has a root that does not belong to it");
+            lied(peer, "sent a root hash that does not match the attachment " + id);
             return;
         }
         sources.offers(peer, have.ranges());

@@ -251,7 +251,7 @@ final class Fetches {
         end(fetch);
         told.forEach(listener -> listener.failed(new IbidException(
                 ErrorCode.STORE_FAILED_TO_FETCH_ATTACHMENT,
-                "The attachment " + fetch.id + " cannot be kept: " + cause.getMessage(),
+                "Cannot store the attachment " + fetch.id + ": " + cause.getMessage(),
                 cause)));
     }
 

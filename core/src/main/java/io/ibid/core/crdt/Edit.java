@@ -325,8 +325,8 @@ public final class Edit implements FieldWriter {
         if (path.depth() == 0 || StoreThreshold.FIELD_PATH_KEYS.isExceededBy(path.depth())) {
             throw new IbidException(
                     ErrorCode.STORE_CRDT,
-                    "field path of " + path.depth() + " keys, where 1 to " + StoreThreshold.FIELD_PATH_KEYS.value()
-                            + " are possible: '" + path + "'");
+                    "cannot write the field '" + path + "': its path has " + path.depth() + " keys; 1 to "
+                            + StoreThreshold.FIELD_PATH_KEYS.value() + " are allowed");
         }
     }
 }

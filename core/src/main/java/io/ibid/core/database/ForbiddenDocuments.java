@@ -105,7 +105,7 @@ final class ForbiddenDocuments {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 goOn(cause);
             } else {
-                log.info("{} documents were evicted that this device may not have any more", found.size());
+                log.info("Evicted {} documents that this device is no longer permitted to hold", found.size());
                 look();
             }
         });
@@ -124,7 +124,9 @@ final class ForbiddenDocuments {
     }
 
     private void goOn(Throwable failure) {
-        log.warn("Documents that this device may not have any more are still here: {}", failure.getMessage());
+        log.warn(
+                "Evicting documents that this device is no longer permitted to hold failed and will be retried: {}",
+                failure.getMessage());
         env.timers().after(LOOK_EVERY_MS, this::look);
     }
 }

@@ -44,8 +44,8 @@ final class Housekeeping {
         timers.after(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS, this::run);
         if (database.sync().peers().doubtsClock()) {
             LOG.warn(
-                    "The clock here is more than {} days ahead of the last time that any remote peer has shown. No tombstone and no peer"
-                            + " expires until the clock is corrected or a peer with the same date connects",
+                    "The local clock is more than {} days ahead of the latest time seen from any remote peer. No tombstone and"
+                            + " no peer expires until the clock is corrected or a peer with the same date connects",
                     StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.value() / DAY_MS);
             return;
         }

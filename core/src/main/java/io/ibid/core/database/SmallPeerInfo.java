@@ -140,7 +140,7 @@ public final class SmallPeerInfo {
     }
 
     private static void failed(Throwable cause) {
-        log.warn("servers are not told about this device: {}", cause.getMessage());
+        log.warn("Cannot write this device's small peer info for servers: {}", cause.getMessage());
     }
 
     /** Any thread. Walks over the files of the database. */

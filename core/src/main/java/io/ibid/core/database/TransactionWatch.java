@@ -124,7 +124,11 @@ public final class TransactionWatch {
         }
         if (next.loggedWaitingMs == 0 || nowMs - next.loggedWaitingMs >= traceMs) {
             next.loggedWaitingMs = nowMs;
-            LOG.warn("{} has waited {} ms to write; {} does", next.who(), nowMs - next.sinceMs(), holder.who());
+            LOG.warn(
+                    "{} has waited {} ms for the write lock. {} holds it",
+                    next.who(),
+                    nowMs - next.sinceMs(),
+                    holder.who());
         }
     }
 

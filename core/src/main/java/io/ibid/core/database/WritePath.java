@@ -188,7 +188,7 @@ public final class WritePath implements Writer {
 
         @Override
         public String who() {
-            return "Ibid itself";
+            return "An internal write";
         }
 
         @Override

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The frames of the channel of presence, see docs/wire.md. Reading is total: it throws nothing but {@link MalformedException}, and takes no
+ * Encodes the presence channel's frames (docs/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and takes no
  * more memory than the frame has bytes. Stateless.
  */
 final class PresenceCodec {
@@ -83,7 +83,7 @@ final class PresenceCodec {
                 }
                 default -> {
                     if (type < SKIPPABLE_FROM) {
-                        throw new MalformedException("the unknown message " + type);
+                        throw new MalformedException("unknown message type " + type);
                     }
                     in.skip(in.count(1));
                 }
@@ -128,7 +128,7 @@ final class PresenceCodec {
         for (int i = 0; i < count; i++) {
             PeerKey peer = PeerKey.of(in.bytes(PeerKey.LENGTH));
             if (i > 0 && connections.getLast().peer().compareTo(peer) >= 0) {
-                throw new MalformedException("connections that are not in order");
+                throw new MalformedException("connections are out of order");
             }
             connections.add(new Connection(peer, text(in, ChannelThreshold.PRESENCE_NAME_BYTES)));
         }
@@ -139,7 +139,7 @@ final class PresenceCodec {
         int from = in.position();
         String text = in.text();
         if (limit.isExceededBy(in.position() - from)) {
-            throw new MalformedException("a text of more than " + limit.value() + " bytes");
+            throw new MalformedException("a string of more than " + limit.value() + " bytes");
         }
         return text;
     }
@@ -147,7 +147,7 @@ final class PresenceCodec {
     private static String metadata(ByteReader in) {
         String text = text(in, ChannelThreshold.PRESENCE_METADATA_BYTES);
         if (!(Json.parse(text) instanceof Value.Struct)) {
-            throw new MalformedException("metadata that is no JSON object");
+            throw new MalformedException("metadata is not a JSON object");
         }
         return text;
     }

@@ -84,7 +84,8 @@ final class Roster {
         long grown = size + sizeOf(signed) - (known == null ? 0 : sizeOf(known.signed));
         if (ChannelThreshold.PRESENCE_ROSTER_BYTES.isExceededBy(grown)) {
             if (!isFull) {
-                log.warn("too many peers are said to be in the mesh; of {} no more are taken note", entries.size());
+                log.warn(
+                        "The presence graph is full at {} peers; further presence records are ignored", entries.size());
             }
             isFull = true;
             return false;

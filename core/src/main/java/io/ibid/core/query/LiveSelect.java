@@ -132,7 +132,7 @@ public final class LiveSelect {
             return number;
         }
         throw QueryException.at(
-                QUERY_EVALUATION, clause + " takes an integer that is not negative", statement.text(), bound.at());
+                QUERY_EVALUATION, clause + " takes a non-negative integer", statement.text(), bound.at());
     }
 
     /** What is run; its rows carry what {@code ResultRow.identity} needs. */

@@ -8,7 +8,7 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 
 /**
- * The frames of the channel, one message each; see docs/wire.md. Reading is total: it throws nothing but {@link MalformedException}, and
+ * The frames of the channel, one message each (docs/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class RemoteCodec {
@@ -52,7 +52,7 @@ final class RemoteCodec {
             case CANCEL -> new RemoteMessage.Cancel(number);
             case PART, LAST_PART -> new RemoteMessage.Part(number, type == LAST_PART, in.bytes(in.remaining()));
             case REFUSE -> new RemoteMessage.Refuse(number, new RemoteResponse.Failed(in.text(), in.text()));
-            default -> throw new MalformedException("the unknown message " + type);
+            default -> throw new MalformedException("unknown message type " + type);
         };
         in.expectEnd();
         return message;
@@ -62,7 +62,7 @@ final class RemoteCodec {
         boolean strict = (in.u8() & STRICT) != 0;
         String statement = in.text();
         if (!(Cbor.decode(in.blob()) instanceof Value.Struct arguments)) {
-            throw new MalformedException("arguments that are no object");
+            throw new MalformedException("the arguments are not an object");
         }
         return new RemoteRequest(statement, strict, arguments);
     }

@@ -36,7 +36,7 @@ public final class ResponseRows {
         if (Cbor.read(rows) instanceof Value.Struct row) {
             return row;
         }
-        throw new MalformedException("a row that is no object");
+        throw new MalformedException("a row is not an object");
     }
 
     /** Makes a body. */

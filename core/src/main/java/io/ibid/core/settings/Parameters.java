@@ -93,7 +93,7 @@ public final class Parameters implements Settings {
         } catch (IbidException refused) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "The environment variable " + parameter.variable() + " cannot be used: " + refused.getMessage(),
+                    "Invalid value in the environment variable " + parameter.variable() + ": " + refused.getMessage(),
                     refused);
         }
     }
@@ -120,7 +120,7 @@ public final class Parameters implements Settings {
                 new Setting(
                         name,
                         current().shown(name),
-                        name + " is read at the start only: set the environment variable " + parameter.variable()
+                        name + " is read only at startup: set the environment variable " + parameter.variable()
                                 + ", or systemParameters in the DittoConfig");
             case AT_ONCE, NONE -> changed(parameter, accepted, warning(parameter, accepted));
         };

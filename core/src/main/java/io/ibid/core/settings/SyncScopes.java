@@ -62,7 +62,7 @@ public record SyncScopes(SortedMap<String, SyncScope> byCollection) {
             SyncScope scope = given instanceof Value.Text(String text) ? SyncScope.of(text) : null;
             if (scope == null) {
                 String nearest = given instanceof Value.Text(String text) ? NearestName.of(text, NAMES) : "";
-                throw error("the sync scope of " + collection + " is one of " + String.join(", ", NAMES) + ", not "
+                throw error("the sync scope of " + collection + " must be one of " + String.join(", ", NAMES) + ", not "
                         + Domain.shown(given) + (nearest.isEmpty() ? "" : "; did you mean " + nearest + "?"));
             }
             return scope;

@@ -35,7 +35,7 @@ final class JsonReader {
     Value whole() {
         int first = next();
         if (first < 0) {
-            throw error("no value", at);
+            throw error("expected a value", at);
         }
         Value value = value(first, 0);
         if (next() >= 0) {
@@ -76,14 +76,14 @@ final class JsonReader {
                 at = number.position();
                 yield value;
             }
-            default -> throw error("no value", at);
+            default -> throw error("expected a value", at);
         };
     }
 
     private Value word(String word, Value value) {
         for (int i = 1; i < word.length(); i++) {
             if (at + i >= end || text[at + i] != word.charAt(i)) {
-                throw error("no value", at);
+                throw error("expected a value", at);
             }
         }
         at += word.length();

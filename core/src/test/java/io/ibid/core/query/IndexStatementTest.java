@@ -65,9 +65,10 @@ class IndexStatementTest {
     @Test
     void what_cannot_be_an_index_is_refused() {
         assertThat(dql.error("CREATE INDEX ix ON cars (a, b, a)"))
-                .startsWith("query/evaluation Query failed: `the key a stands twice in the index` (line 1, column 32)");
+                .startsWith(
+                        "query/evaluation Query failed: `the key a appears twice in the index` (line 1, column 32)");
         assertThat(dql.error("CREATE INDEX ix ON system:dual (a)"))
-                .startsWith("query/unsupported system collections have no indexes (line 1, column 20)");
+                .startsWith("query/unsupported system collections cannot be indexed (line 1, column 20)");
         assertThat(dql.error("DROP INDEX ix ON system:dual")).startsWith("query/unsupported");
         assertThat(dql.error("CREATE INDEX ix ON cars (lower(a))")).startsWith("query/invalid");
         assertThat(dql.error("DROP INDEX ix")).startsWith("query/invalid");

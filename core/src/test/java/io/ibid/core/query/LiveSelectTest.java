@@ -181,6 +181,6 @@ class LiveSelectTest {
         assertThatThrownBy(() -> select("SELECT * FROM c WHERE a = :a", "{}"))
                 .hasMessageStartingWith("Parameter a was not provided");
         assertThatThrownBy(() -> select("SELECT * FROM c LIMIT :n", "{\"n\":-1}"))
-                .hasMessageContaining("LIMIT takes an integer that is not negative");
+                .hasMessageContaining("LIMIT takes a non-negative integer");
     }
 }

@@ -333,7 +333,7 @@ class SelectTest {
         assertThat(dql.error("/*+ {x} */ SELECT * FROM cars")).startsWith("query/invalid the directive is not JSON");
         assertThat(dql.error("/*+ {\"#max_scans\": true} */ SELECT * FROM cars"))
                 .startsWith(
-                        "query/evaluation Query failed: `#max_scans takes an integer that is not negative` (line 1, column 1)");
+                        "query/evaluation Query failed: `#max_scans takes a non-negative integer` (line 1, column 1)");
     }
 
     @Test

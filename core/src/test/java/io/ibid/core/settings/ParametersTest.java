@@ -68,7 +68,7 @@ class ParametersTest {
         assertThat(refused("tcp_server_bind_mdns_server_port", "65536")).contains("from 0 to 65535, not 65536");
         assertThat(refused("dql_default_directives", "[]")).contains("takes an object, not []");
         assertThat(refused("dql_default_directives", "{\"#max_scans\":\"x\"}"))
-                .isEqualTo("#max_scans takes an integer that is not negative");
+                .isEqualTo("#max_scans takes a non-negative integer");
         assertThat(refused("dql_default_directives", "{\"cars\":{\"#index\":5}}"))
                 .isEqualTo("#index takes a name or a list of names");
         assertThat(refused("dql_request_history_qualifiers", "{\"treshold_ms\":1}"))
@@ -85,8 +85,9 @@ class ParametersTest {
         assertThat(refused("user_collection_sync_scopes", "{\"b\":\"BigPeerOnly\",\"__x\":\"BigPeerOnly\"}"))
                 .isEqualTo("sync scopes cannot be set for the system collection __x");
         assertThat(refused("user_collection_sync_scopes", "{\"b\":\"BigPersOnly\"}"))
-                .isEqualTo("the sync scope of b is one of AllPeers, BigPeerOnly, SmallPeersOnly, LocalPeerOnly, not"
-                        + " \"BigPersOnly\"; did you mean BigPeerOnly?");
+                .isEqualTo(
+                        "the sync scope of b must be one of AllPeers, BigPeerOnly, SmallPeersOnly, LocalPeerOnly, not"
+                                + " \"BigPersOnly\"; did you mean BigPeerOnly?");
         assertThat(refused("user_collection_sync_scopes", "{\"b\":1}")).endsWith("not 1");
         assertThat(refused("user_collection_sync_scopes", "{\"\":\"AllPeers\"}"))
                 .contains("is empty");
@@ -142,7 +143,7 @@ class ParametersTest {
         IbidException refusal = catchThrowableOfType(
                 IbidException.class, () -> new Parameters(false, Map.of("DITTO_DQL_STRICT_MODE", "yes")));
         assertThat(refusal)
-                .hasMessage("The environment variable DITTO_DQL_STRICT_MODE cannot be used: dql_strict_mode takes a"
+                .hasMessage("Invalid value in the environment variable DITTO_DQL_STRICT_MODE: dql_strict_mode takes a"
                         + " boolean, not \"yes\"")
                 .returns(ErrorCode.VALIDATION, IbidException::code);
     }
@@ -152,7 +153,7 @@ class ParametersTest {
         Setting setting = parameters.set("document_size_hard_limit_bytes", Value.of(4096));
         assertThat(setting.value()).isEqualTo(Value.of(5_242_880));
         assertThat(setting.warning())
-                .isEqualTo("document_size_hard_limit_bytes is read at the start only: set the environment variable"
+                .isEqualTo("document_size_hard_limit_bytes is read only at startup: set the environment variable"
                         + " DITTO_DOCUMENT_SIZE_HARD_LIMIT_BYTES, or systemParameters in the DittoConfig");
         assertThat(parameters.current().get(Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES))
                 .isEqualTo(5_242_880);

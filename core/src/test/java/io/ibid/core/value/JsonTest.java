@@ -254,8 +254,8 @@ class JsonTest {
 
     @Test
     void errors_name_line_and_column_in_characters() {
-        refused("{\n  \"ä\ud83d\ude00\": tru }", "no value at line 2, column 9");
-        refused("[1,\r\n2,\n\n x]", "no value at line 4, column 2");
+        refused("{\n  \"ä\ud83d\ude00\": tru }", "expected a value at line 2, column 9");
+        refused("[1,\r\n2,\n\n x]", "expected a value at line 4, column 2");
         refused("[1 2]", "expected ',' or ']' after an element at line 1, column 4");
         refused("{\"a\":1;}", "expected ',' or '}' after a field at line 1, column 7");
         refused("{\"a\" 1}", "expected ':' after a field name at line 1, column 6");
@@ -268,7 +268,7 @@ class JsonTest {
         refused("[-]", "expected a digit at line 1, column 3");
         refused("[012]", "a number with a leading zero at line 1, column 2");
         refused("[1e999]", "a number beyond the range of 64-bit floats at line 1, column 2");
-        refused("", "no value at line 1, column 1");
+        refused("", "expected a value at line 1, column 1");
         refused("1\n1", "unexpected text after the value at line 2, column 1");
         refused("[\"a\nb\"]", "a control character in a string at line 1, column 4");
     }

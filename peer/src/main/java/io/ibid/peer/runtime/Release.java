@@ -24,7 +24,7 @@ public final class Release {
             properties.load(in);
             return properties.getProperty("git.commit.id", UNKNOWN);
         } catch (IOException e) {
-            throw new UncheckedIOException("this program's own jar cannot be read", e);
+            throw new UncheckedIOException("Cannot read the version from Ibid's jar", e);
         }
     }
 }

@@ -58,7 +58,7 @@ public final class SharedKey {
             ECPrivateKey key =
                     (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded));
             if (!key.getParams().getOrder().equals(P256_ORDER)) {
-                throw invalid("it is on another curve than P-256 (prime256v1, OID " + CURVE_OID + ")", null);
+                throw invalid("its curve is not P-256 (prime256v1, OID " + CURVE_OID + ")", null);
             }
             return new SharedKey(key, PublicPoint.key(key));
         } catch (IllegalArgumentException e) {

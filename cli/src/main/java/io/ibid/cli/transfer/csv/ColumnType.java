@@ -101,9 +101,9 @@ final class ColumnType {
         }
         mark = given == null ? chooseMark(ofTable, file, warnings) : given;
         if (quotedNumber != null) {
-            warnings.add(about(file, quotedNumber, "stands in quotes, so it stays a text"));
+            warnings.add(about(file, quotedNumber, "is quoted, so it stays text"));
         } else if (numbers > 0 && text != null) {
-            warnings.add(about(file, text, "is no number and stays a text, while other cells are numbers"));
+            warnings.add(about(file, text, "is not a number and stays text, while other cells are numbers"));
         }
         if ((mark == DecimalMark.POINT ? commaVotes : pointVotes) > 0) {
             warnings.add(file.name() + ": the column " + name + " is read with a decimal " + lower(mark)

@@ -73,21 +73,21 @@ public final class ArchiveSource implements EntrySource {
         if (tokens.record() instanceof Value.Struct line) {
             return line;
         }
-        throw damaged(tokens.line(), "a line is no object");
+        throw damaged(tokens.line(), "a line is not a JSON object");
     }
 
     private String text(Value value, long line) {
         if (value instanceof Value.Text(String text)) {
             return text;
         }
-        throw damaged(line, "a text is missing");
+        throw damaged(line, "a required string is missing");
     }
 
     private List<Value> elements(Value value, long line) {
         if (value instanceof Value.Array(List<Value> elements)) {
             return elements;
         }
-        throw damaged(line, "a list is missing");
+        throw damaged(line, "a required array is missing");
     }
 
     private CommandFailure damaged(long line, @Nullable String problem) {
@@ -147,7 +147,7 @@ public final class ArchiveSource implements EntrySource {
                 throw damaged(line, "the content of the attachment " + id + " does not match its id");
             }
         } else {
-            throw damaged(line, "the line is of no known kind");
+            throw damaged(line, "the line has an unknown kind");
         }
     }
 

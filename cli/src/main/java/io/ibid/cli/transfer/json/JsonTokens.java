@@ -148,7 +148,7 @@ final class JsonTokens implements AutoCloseable {
         }
         Value.Struct object = builder.build();
         if (object.size() < members) {
-            warn("repeated name", "an object has a name twice, and the last value is taken");
+            warn("repeated name", "an object has a duplicate key; the last value is used");
         }
         return object.size() == 1 && object.name(0).startsWith("$") ? wrappers.apply(object) : object;
     }
@@ -157,8 +157,7 @@ final class JsonTokens implements AutoCloseable {
         spend(text.length());
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i)) && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
-                throw file.failure(
-                        line(), "a string has an escape for half of a surrogate pair, which is no character");
+                throw file.failure(line(), "a string has an unpaired surrogate escape");
             }
         }
         return text;
@@ -175,7 +174,7 @@ final class JsonTokens implements AutoCloseable {
 
     private Value floatingPoint() throws IOException {
         if (parser.isNaN() && !Character.isDigit(parser.getText().charAt(parser.getTextLength() - 1))) {
-            warn("not a number", parser.getText() + " is no JSON number, and becomes null");
+            warn("not a number", parser.getText() + " is not a JSON number, and becomes null");
             return Value.NULL;
         }
         double number = parser.getDoubleValue();

@@ -197,8 +197,7 @@ public final class Cursors {
         if (Arithmetic.wholeAsInteger(bound.evaluate(scope)) instanceof Value.Int(long number) && number >= 0) {
             return number;
         }
-        throw QueryException.at(
-                ErrorCode.QUERY_EVALUATION, clause + " takes an integer that is not negative", text, bound.at());
+        throw QueryException.at(ErrorCode.QUERY_EVALUATION, clause + " takes a non-negative integer", text, bound.at());
     }
 
     private record IteratorCursor(Iterator<Value.Struct> rows, Typing typing, Scope scope, int index)

@@ -160,7 +160,7 @@ public final class DirectiveReader {
         if (value instanceof Value.Int(long number) && number >= 0) {
             return (int) Math.min(number, Integer.MAX_VALUE);
         }
-        throw wrongType(name, "an integer that is not negative");
+        throw wrongType(name, "a non-negative integer");
     }
 
     private List<String> names(Value value) {

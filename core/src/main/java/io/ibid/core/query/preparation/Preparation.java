@@ -143,7 +143,7 @@ public final class Preparation {
         for (Command.IndexKey key : create.keys()) {
             Path path = new Path(key.names());
             if (!paths.add(path)) {
-                throw error(QUERY_EVALUATION, "the key " + path + " stands twice in the index", key.at());
+                throw error(QUERY_EVALUATION, "the key " + path + " appears twice in the index", key.at());
             }
             keys.add(new IndexShape.Key(path, key.descending()));
         }
@@ -153,7 +153,7 @@ public final class Preparation {
 
     private String indexed(Command.CollectionReference collection) {
         if (Term.isSystem(collection, text)) {
-            throw error(QUERY_UNSUPPORTED, "system collections have no indexes", collection.at());
+            throw error(QUERY_UNSUPPORTED, "system collections cannot be indexed", collection.at());
         }
         return collection.name();
     }

@@ -15,8 +15,8 @@ public final class Refusals {
 
     /** Why a change is not taken. */
     public enum Reason {
-        CLOCK("its time is too far ahead of the clock here"),
-        PERMISSION("the partner may not write it"),
+        CLOCK("its timestamp is too far ahead of the local clock"),
+        PERMISSION("the remote peer may not write it"),
         BOUNDS("the merged document would have too many writers or separate writes"),
         /** Nothing is wrong with that: who cancels a subscription still gets what is under way. */
         SUBSCRIPTION("no subscription selects it");

@@ -374,7 +374,8 @@ class TransactionsTest {
             log.await("The transaction \"migration\" has been writing for", 3);
             log.await("A statement has waited", 2);
             assertThat(log.lines()).allMatch(line -> line.startsWith("WARN "));
-            assertThat(log.lines()).anyMatch(line -> line.endsWith("to write; The transaction \"migration\" does"));
+            assertThat(log.lines())
+                    .anyMatch(line -> line.endsWith("for the write lock. The transaction \"migration\" holds it"));
             isLogged.countDown();
             slow.join(10_000);
             waiting.join(10_000);
