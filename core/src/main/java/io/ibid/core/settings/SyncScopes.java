@@ -84,7 +84,7 @@ public record SyncScopes(SortedMap<String, SyncScope> byCollection) {
 
         @Override
         public String text() {
-            return "an object from names of collections to scopes";
+            return "an object that maps collection names to scopes";
         }
     }
 }
