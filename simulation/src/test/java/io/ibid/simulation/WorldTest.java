@@ -87,7 +87,7 @@ class WorldTest {
 
     /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. */
     @ParameterizedTest
-    @ValueSource(longs = {299, 388, 733, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
+    @ValueSource(longs = {299, 388, 733, 806, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
     @Tag("slow")
     void what_a_storm_once_broke_stays_mended(long seed) {
         run(seed, seed, Climate.STORMY);

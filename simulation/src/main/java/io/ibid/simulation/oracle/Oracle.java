@@ -1,5 +1,6 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
@@ -48,6 +49,7 @@ public final class Oracle {
     private final TreeMap<DocumentKey, Document> truth = new TreeMap<>();
 
     private final TreeMap<String, Integer> transactionByTick = new TreeMap<>();
+    private final TreeMap<Integer, Long> latestTickByPeer = new TreeMap<>();
 
     /** Transactions that their author lost with a restore. Other peers may still have them. */
     private final BitSet rolledBack = new BitSet();
@@ -129,6 +131,7 @@ public final class Oracle {
                 }
             }
         });
+                forgetTicksIfClockWasCorrected(peer, change.hlc());
         Integer other = transactionByTick.put(peer + " " + change.hlc(), written.size());
         if (other != null) {
             throw new Violation(
@@ -138,6 +141,18 @@ public final class Oracle {
         written.add(transaction);
         dots.keySet()
                 .forEach(key -> byDocument.getOrDefault(key, new ArrayList<>()).add(transaction));
+    }
+
+        /**
+     * A clock that was far ahead follows the wall clock back, and then passes times that it has issued before. That is safe for different documents,
+     * and the checks of the dots still hold for each document.
+     */
+    private void forgetTicksIfClockWasCorrected(int peer, long tick) {
+        if (HybridClock.isFarAhead(latestTickByPeer.getOrDefault(peer, 0L), HybridClock.milliseconds(tick))) {
+            transactionByTick.keySet().removeIf(key -> key.startsWith(peer + " "));
+            latestTickByPeer.remove(peer);
+        }
+        latestTickByPeer.merge(peer, tick, HybridClock::max);
     }
 
     /** Whether somebody deletes the document and somebody else writes it without knowing: some fields survive, and others do not. */
