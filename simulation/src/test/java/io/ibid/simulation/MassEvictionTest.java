@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
@@ -49,6 +50,28 @@ class MassEvictionTest extends SessionScene {
         assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.UNCONFIRMED_EVICTIONS, 50)))
                 .containsExactly(FaultCode.BUSY);
         assertThat(lab.labels()).doesNotContain("FORGET");
+    }
+
+        @Test
+    void the_frame_size_setting_splits_a_long_list_of_evictions() {
+        assertThat(largestFrameOfMassEviction(1 << 20)).isGreaterThan(65_536);
+        assertThat(largestFrameOfMassEviction(65_536)).isLessThanOrEqualTo(65_536);
+    }
+
+    private static int largestFrameOfMassEviction(int frameBytesMax) {
+        List<String> ids = ids().stream().map(id -> id + "-".repeat(240)).toList();
+        Lab scene = new Lab();
+        SimulatedPeer sender = scene.peer(true);
+        SimulatedPeer receiver = scene.peer(false);
+        receiver.frameBytesMax = frameBytesMax;
+        scene.start(sender, List.of());
+        scene.start(receiver, List.of(sender), CARS);
+        scene.write(sender, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "color", "red")));
+        scene.run(2_000);
+        scene.write(receiver, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
+        scene.run(10_000);
+        assertThat(ids).allMatch(id -> Lab.knows(receiver, "cars", id));
+        return scene.sent.stream().mapToInt(Lab.Sent::bytes).max().orElseThrow();
     }
 
     /** Earlier releases name any number of evictions. */

@@ -94,7 +94,7 @@ public final class Catalogue {
     public static final Parameter<Long> UNIT_BYTES_MAX =
             added("unit_bytes_max", new Whole(1 << 20, 256 << 20), Value.of(256 << 20), AT_START);
     public static final Parameter<Long> STAGING_BYTES_MAX = whole("staging_bytes_max", 1 << 20, 8L << 30, AT_START);
-    public static final Parameter<Long> SYNC_FRAME_BYTES_MAX = whole("sync_frame_bytes_max", 65_536, 1 << 20, NONE);
+    public static final Parameter<Long> SYNC_FRAME_BYTES_MAX = whole("sync_frame_bytes_max", 65_536, 1 << 20, AT_START);
     public static final Parameter<Long> CLOCK_AHEAD_HOURS_MAX =
             added("clock_ahead_hours_max", new Whole(1, 8784), Value.of(8784), AT_START);
     public static final Parameter<String> INITIAL_SYNC =

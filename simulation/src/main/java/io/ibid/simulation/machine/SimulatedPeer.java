@@ -64,6 +64,9 @@ public final class SimulatedPeer {
     /** From the next start on. */
     public long stagingBytesMax = 8L << 30;
 
+    /** From the next start on. */
+    public int frameBytesMax = 1 << 20;
+
     /** The {@code stale_peer_policy} from the next start on. */
     public String stalePeerPolicy = "QUARANTINE";
 
@@ -219,7 +222,8 @@ public final class SimulatedPeer {
                     isServer,
                     false,
                     standard.batchWindowMs(),
-                    machine.chunkBytes(),
+                    frameBytesMax,
+machine.chunkBytes(),
                     machine.creditBytes(),
                     machine.stagedBytesInMemoryMax(),
                     stagingBytesMax,

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.ResumeToken;
 import io.ibid.core.sync.wire.Message;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class BackfillOffers {
     private static final int OFFERS_MAX = 7;
 
+    private final SyncConfig config;
     private final LocalSubscriptions queries;
 
     /** The unanswered offers by their position in RESUME, from 1. */
@@ -39,7 +41,8 @@ final class BackfillOffers {
     /** @param queryIds as they were offered: the response names them even if the queries were cancelled since */
     private record Offer(InterruptedBackfill backfill, List<Long> queryIds) {}
 
-    BackfillOffers(LocalSubscriptions queries) {
+    BackfillOffers(SyncConfig config, LocalSubscriptions queries) {
+this.config = config;
         this.queries = queries;
     }
 
@@ -53,7 +56,7 @@ final class BackfillOffers {
             @Nullable ResumeToken token,
             Predicate<SortedSet<QueryKey>> mayResume) {
         SortedSet<QueryKey> complete = token == null ? Collections.emptySortedSet() : token.complete();
-        ListBudget budget = new ListBudget();
+        ListBudget budget = new ListBudget(config);
         for (InterruptedBackfill backfill : interrupted) {
             if (mayResume.test(backfill.queries())
                     // Only the session that staged a segment learns whether its write succeeds.

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
@@ -12,12 +13,17 @@ final class ListBudget {
     private static final int BYTES_PER_ITEM = 8;
     private static final int BYTES_PER_CHAR = 3;
 
+    private final int bytesMax;
     private int items;
     private int bytes;
 
+        ListBudget(SyncConfig config) {
+        bytesMax = config.listBytesMax();
+    }
+
     /** How many of the first documents fit into one list. */
-    static int countFitting(List<DocumentKey> documents) {
-        ListBudget budget = new ListBudget();
+    static int countFitting(SyncConfig config, List<DocumentKey> documents) {
+        ListBudget budget = new ListBudget(config);
         int count = 0;
         while (count < documents.size() && budget.tryAdd(documents.get(count), 0)) {
             count++;
@@ -35,6 +41,6 @@ final class ListBudget {
         bytes += BYTES_PER_ITEM + itemBytes;
         items++;
         return items == 1
-                || !(SyncThreshold.LIST_BYTES.isExceededBy(bytes) || SyncThreshold.LIST_ITEMS.isExceededBy(items));
+                || !(SyncThreshold.LIST_BYTES.observe(bytes > bytesMax) || SyncThreshold.LIST_ITEMS.isExceededBy(items));
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.ResumeToken;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The ids that our queries have in one session, and the revisions of SUBS that held each query. Loop only. */
 final class LocalSubscriptions {
-    private final boolean isServer;
+    private final SyncConfig config;
 
     /** Ordered by id. Holds the wanted queries, and the cancelled ones that a coming CUT may still cover. */
     private List<Subscription> subscriptions = List.of();
@@ -43,8 +44,8 @@ final class LocalSubscriptions {
         }
     }
 
-    LocalSubscriptions(boolean isServer) {
-        this.isServer = isServer;
+    LocalSubscriptions(SyncConfig config) {
+        this.config = config;
     }
 
     /** The revision of the last SUBS. */
@@ -56,7 +57,7 @@ final class LocalSubscriptions {
     SortedSet<QueryKey> keys(List<SubscriptionQuery> queries) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         queries.forEach(query -> keys.add(QueryKey.of(query)));
-        if (isServer) {
+        if (config.isServer()) {
             keys.add(QueryKey.EVERYTHING);
         }
         return keys;
@@ -69,7 +70,7 @@ final class LocalSubscriptions {
     List<Message.Subs> update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
         SortedMap<QueryKey, @Nullable SubscriptionQuery> missing = new TreeMap<>();
         wanted.forEach(query -> missing.put(QueryKey.of(query), query));
-        if (isServer) {
+        if (config.isServer()) {
             missing.put(QueryKey.EVERYTHING, null);
         }
 
@@ -99,7 +100,7 @@ final class LocalSubscriptions {
             @Nullable ResumeToken token,
             List<Subscription> into) {
         List<Message.Query> added = new ArrayList<>();
-        ListBudget budget = new ListBudget();
+        ListBudget budget = new ListBudget(config);
         while (!missing.isEmpty()) {
             QueryKey key = missing.firstKey();
             SubscriptionQuery query = missing.get(key);
@@ -167,7 +168,7 @@ final class LocalSubscriptions {
 
     /** Whether any SUBS of this session has used the id. */
     boolean wasSent(long id) {
-        return id == Message.Query.EVERYTHING ? isServer : id <= lastId;
+        return id == Message.Query.EVERYTHING ? config.isServer() : id <= lastId;
     }
 
     /** Whether the wanted query was complete once, then cancelled, and is now wanted again. */

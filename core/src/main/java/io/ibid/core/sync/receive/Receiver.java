@@ -80,13 +80,13 @@ public final class Receiver {
     public Receiver(
             SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, SessionKey key) {
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
-        queries = new LocalSubscriptions(host.config().isServer());
+        queries = new LocalSubscriptions(host.config());
         tokens = new TokenTracker(context);
         evictions = new EvictionReporter(context);
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::newStaging);
-        offers = new BackfillOffers(queries);
+        offers = new BackfillOffers(host.config(), queries);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
         held = new HeldResponder(context, lanes, queries, key);
@@ -166,7 +166,7 @@ public final class Receiver {
                     context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume()));
         } else {
             List<DocumentKey> named = evictions.revealable(evicted);
-            int fitting = ListBudget.countFitting(named);
+            int fitting = ListBudget.countFitting(context.host().config(), named);
             session.send(new Message.Resume(
                     context.sender(),
                     token.commit(),

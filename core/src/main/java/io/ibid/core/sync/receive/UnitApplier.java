@@ -218,7 +218,7 @@ final class UnitApplier {
     private void sendNeed(Need need) {
         clearCut(Phase.MISSING_BASE);
         List<Message.NeededDocument> wanted = new ArrayList<>();
-        ListBudget budget = new ListBudget();
+        ListBudget budget = new ListBudget(context.host().config());
         for (Need.Document document : need.documents()) {
             if (!budget.tryAdd(document.key(), document.vector().size())) {
                 break;
