@@ -33,7 +33,7 @@ class SourceTest {
     void every_package_says_what_it_is_for_and_is_null_marked() throws IOException {
         TreeSet<Path> packages = new TreeSet<>();
         SOURCES.stream()
-                .filter(file -> file.toString().contains("/src/main/"))
+                .filter(file -> file.toString().contains("/src/main/java/"))
                 .forEach(file -> packages.add(file.getParent()));
         assertThat(packages).isNotEmpty();
         for (Path folder : packages) {

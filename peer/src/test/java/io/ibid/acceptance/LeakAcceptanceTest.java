@@ -92,7 +92,7 @@ class LeakAcceptanceTest {
         assertNothingGrows(5, 20);
     }
 
-    /** In a process of its own, whose heap is all there from the beginning, so that what grows is the instances'. */
+    /** Runs in its own process, with a fixed heap and without the C2 compiler, whose memory would grow more than that of the instances. */
     @Test
     @Tag("long")
     void a_thousand_instances_leave_no_thread_no_open_file_and_no_memory() throws Exception {
@@ -101,6 +101,7 @@ class LeakAcceptanceTest {
                         "-Xms96m",
                         "-Xmx96m",
                         "-XX:+AlwaysPreTouch",
+                        "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -85,7 +85,7 @@ class WorldTest {
         run(0, 99, Climate.STORMY);
     }
 
-    /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. */
+    /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. In 806 a corrected clock passes a time again. */
     @ParameterizedTest
     @ValueSource(longs = {299, 388, 733, 806, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
     @Tag("slow")

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 public final class SyncEngine {
     private final SyncHost host;
     private final ReceiverRegistry receivers;
-    private final SessionManager sessions;
+    private final SessionRegistry sessions;
     private final SyncStatus status;
 
     /**
@@ -91,7 +91,7 @@ public final class SyncEngine {
                     new QueryCache(),
                     this::onStatusChanged);
         }
-        this.sessions = new SessionManager(host, receivers);
+        this.sessions = new SessionRegistry(host, receivers);
         this.status = new SyncStatus(host, sessions, statements);
     }
 

@@ -61,7 +61,7 @@
  *
  * <h2>Code</h2>
  *
- * <p>{@link io.ibid.core.sync.SyncEngine} is the entry point. This package manages connections: {@code SessionManager} owns the sessions,
+ * <p>{@link io.ibid.core.sync.SyncEngine} is the entry point. This package manages connections: {@code SessionRegistry} owns the sessions,
  * a {@code Dialer} reconnects after a {@code ReconnectBackoff}, and {@code Admission} rejects unwanted sessions. Each subpackage uses only
  * those after it in this list:
  *

@@ -1,6 +1,6 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of sync sessions. */
+/** Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw from. */
 public enum SyncThreshold implements Threshold {
     // ---- dialing and penalties
 

@@ -171,7 +171,7 @@ class TransportTest {
             return victim[0];
         });
         String[] named = {
-            "1195725856 bytes",
+            "invalid frame length 1195725856",
             "0 bytes",
             "does not declare its size",
             "declares 4194303",

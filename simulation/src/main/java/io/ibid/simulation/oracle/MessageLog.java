@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads all frames of a world and keeps which kinds of messages there were. One thread. */
 public final class MessageLog {
-    /** What peers can say to each other, and of RESET the reasons. ECHO is not among them: it is reserved, and nobody says it. */
+    /** The messages and RESET reasons that a range of seeds should reach. Those about set-aside documents are left to scripted tests. */
     public static final List<String> ALL = List.of(
             "HELLO",
             "SUBS",

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A row of a system collection. It has no CRDT types, so it is given some: objects are MAPs and everything else is a REGISTER, which is
- * what strict mode and type definitions then see. An object that is declared an ATTACHMENT is taken for a token, and shown whole.
+ * what strict mode and type definitions then see. An attachment token can also be declared an ATTACHMENT.
  */
 public final class StructRow implements Row {
     private final Value.Struct document;
@@ -30,13 +30,17 @@ public final class StructRow implements Row {
             FieldType type = value instanceof Value.Struct ? FieldType.MAP : FieldType.REGISTER;
             FieldType declared = typing.declared().get(path);
             boolean isId = parent.depth() == 0 && struct.name(i).equals("_id");
-            if (isId || (declared == FieldType.ATTACHMENT && type == FieldType.MAP)) {
+            if (isId || (declared == FieldType.ATTACHMENT && isToken(value))) {
                 visible.put(struct.name(i), value);
             } else if (declared == null ? !typing.strict() || type == FieldType.REGISTER : declared == type) {
                 visible.put(struct.name(i), value instanceof Value.Struct child ? visible(child, path, typing) : value);
             }
         }
         return visible.build();
+    }
+
+    private static boolean isToken(Value value) {
+        return value instanceof Value.Struct struct && struct.get("id") instanceof Value.Text && struct.get("len") instanceof Value.Int;
     }
 
     @Override

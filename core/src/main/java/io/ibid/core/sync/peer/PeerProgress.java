@@ -34,7 +34,7 @@ public final class PeerProgress {
 
     // ---- outgoing
 
-    /** Our greatest commit that the peer has acknowledged. It passes documents that are set aside, and only grows for one store. */
+    /** Our greatest commit that the peer has acknowledged. Documents at or below it may still be set aside. It only grows for one store. */
     private long acknowledged;
 
     /**

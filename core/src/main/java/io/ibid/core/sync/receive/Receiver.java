@@ -273,8 +273,8 @@ public final class Receiver {
         List<SubscriptionQuery> wanted = context.wanted();
         tokens.restrictTo(queries.keys(wanted));
         List<SubscriptionQuery> alreadySent = queries.alreadySent(wanted);
-        // On a lane of its own, a new query could overtake what it depends on in a query that another sender has
-        // completed.
+        // Defer new queries: their backfill could finish first, and show changes before those that they
+        // depend on in a query that another sender has completed.
         defersNewQueries = (phase != Phase.STREAMING || lanes.hasBackfill())
                 && tokens.isBehindOtherSenders(queries.keys(alreadySent));
         List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());

@@ -80,7 +80,7 @@ final class DepartureTracker {
                 boolean wasSelected = lane.subscriptions().selects(collection, before);
                 boolean isSelected = lane.subscriptions().selects(collection, after);
                 if (wasSelected && !isSelected && !context.isAblated(Ablation.Switch.NODEPART)) {
-                    lane.enqueueStale(key);
+                    lane.enqueueRepair(key);
                 } else if (isSelected && !wasSelected) {
                     lane.noteArrival(key);
                 }

@@ -96,7 +96,7 @@ final class HeldInquiry {
                         throw new ProtocolException(
                                 "HELD with a hit at " + index + " in a list of " + request.documents.size());
                     }
-                    lane.enqueueStale(request.documents.get(index));
+                    lane.enqueueRepair(request.documents.get(index));
                 }
             }
             default -> throw new ProtocolException("HELD about " + request.collection + " out of turn");
@@ -106,7 +106,7 @@ final class HeldInquiry {
     private static void enqueueHeld(SendLane lane, List<DocumentKey> documents, HashFilter filter) {
         for (DocumentKey key : documents) {
             if (filter.mayContain(lane.candidates().hash(key))) {
-                lane.enqueueStale(key);
+                lane.enqueueRepair(key);
             }
         }
     }

@@ -146,7 +146,7 @@ final class SendLane {
         queue().add(new SendQueue.Evicted(key));
     }
 
-    void enqueueStale(DocumentKey key) {
+    void enqueueRepair(DocumentKey key) {
         queue().add(new SendQueue.Stale(key));
     }
 
@@ -322,7 +322,7 @@ final class SendLane {
         if (base == LaneSubscriptions.NOT_SELECTED) {
             context.statistics().countWithheldBySubscription();
             if (entry.commit() > subscriptions.departuresUnknownAfter(key.collection()) && candidates.add(key)) {
-                enqueueStale(key);
+                enqueueRepair(key);
             }
         } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < oldestTombstoneHour) {
             context.statistics().countWithheldBySubscription();

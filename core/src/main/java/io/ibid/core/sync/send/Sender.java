@@ -432,7 +432,7 @@ public final class Sender {
 
     private void enqueueRepair(DocumentKey key) {
         if (!context.isAblated(Ablation.Switch.NOECHO) && context.repairs().add(key)) {
-            lanes.live().enqueueStale(key);
+            lanes.live().enqueueRepair(key);
         }
     }
 

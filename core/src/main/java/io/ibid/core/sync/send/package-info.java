@@ -1,6 +1,7 @@
 /**
  * The sending direction of a session. It sends every document that the remote peer subscribes to and may read, in the order of our
- * commits. All state here ends with the session: the remote peer stores its own position and states it in RESUME.
+ * commits. Lane positions end with the session: the remote peer stores its own position and states it in RESUME. Repairs,
+ * set-aside documents and acknowledgements are stored.
  *
  * <h2>From a commit to the wire</h2>
  *
@@ -22,8 +23,8 @@
  *
  * The sender drops its state ({@link Sender#close}). Before that, the backfill's CHUNKs have carried checkpoints ({@link
  * SendStream#checkpoint}). The remote peer keeps what it has staged, and offers the last checkpoint in its next RESUME. The next session's
- * sender continues from there ({@link Sender#resumeBackfills}) if the checkpoint is still valid ({@link Resumption#mayResumeBackfill}).
- * Otherwise the subscriptions start like new ones.
+ * sender continues from there ({@link Sender#resumeBackfills}) if the checkpoint is still valid ({@link Resumption#mayResumeBackfill})
+ * and {@link Sender#canReportEvictions} holds. Otherwise the subscriptions start like new ones.
  *
  * <h2>Documents that the scan does not find</h2>
  *

@@ -26,7 +26,7 @@ enum MessageType {
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
 
-    /** Follows HELLO, for connection request handlers. Sessions skip it. */
+    /** Peer metadata after HELLO, for the application that approves the connection. Sessions skip it. */
     static final int INTRODUCTION = 0x80;
 
     static final int RESUME_TOKEN = 0x01;

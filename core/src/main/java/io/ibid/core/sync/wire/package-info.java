@@ -15,7 +15,8 @@
  *       reports each of these switches until it has the new case.
  *   <li>Add a capability bit to {@code Message.Hello}, announce it in {@code Handshake}, and send the message only if {@code RemotePeer} has
  *       the bit.
- *   <li>Add a sample to the tests' {@code SampleMessages}, and a row to docs/wire.md.
+ *   <li>Add a sample to the tests' {@code SampleMessages} and its bytes to {@code frames-1.txt}. Describe the message and the capability
+ *       in docs/wire.md, and its rules in docs/sync.md.
  * </ol>
  *
  * <p>REFUSED and {@code SetAsideCodec} are an example.

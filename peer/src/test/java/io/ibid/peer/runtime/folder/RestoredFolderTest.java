@@ -114,7 +114,7 @@ class RestoredFolderTest {
         execute(database, "INSERT INTO c DOCUMENTS ({'_id': 1})");
         database.close();
         Files.move(folder().resolve("ditto_store"), temporary.resolve("elsewhere"));
-        assertThatThrownBy(() -> open(folder())).hasMessageContaining("ditto_store is gone");
+        assertThatThrownBy(() -> open(folder())).hasMessageContaining("ditto_store or its file CURRENT is missing");
         Files.move(temporary.resolve("elsewhere"), folder().resolve("ditto_store"));
         try (OpenDatabase again = open(folder())) {
             assertThat(rows(again)).hasSize(1);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
  * Owns the sessions of one database and the dialers that create them. It follows each session from its connection to its end, and reports
  * each step to the session's {@link Dialer} and to the remote peer's {@link PeerProgress}. Loop only.
  */
-final class SessionManager implements SessionHost, SyncStatus.Connections {
-    private static final Logger log = Logs.of(SessionManager.class);
+final class SessionRegistry implements SessionHost, SyncStatus.Connections {
+    private static final Logger log = Logs.of(SessionRegistry.class);
 
     private static final long UNREADABLE_RETRY_MS = 10_000;
 
@@ -50,7 +50,7 @@ final class SessionManager implements SessionHost, SyncStatus.Connections {
     private long retryIntervalMs;
     private boolean isRunning;
 
-    SessionManager(SyncHost host, ReceiverRegistry receivers) {
+    SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
         this.receivers = receivers;
         this.admission = new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal());
