@@ -322,7 +322,7 @@ class HostilePeersTest {
                     partner.say(new Message.Ack(1));
                     fault = partner.await(Message.Fault.class);
                     if (fault.code() == FaultCode.BUSY) {
-                        assertThat(fault.text()).contains("kept away", "ACK");
+                        assertThat(fault.text()).contains("after a protocol violation", "ACK");
                         keptAwayMs = Math.max(keptAwayMs, fault.retryAfterMs());
                         Thread.sleep(fault.retryAfterMs());
                     }

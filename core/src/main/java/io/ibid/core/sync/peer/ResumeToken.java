@@ -174,7 +174,7 @@ public record ResumeToken(
         if (Cbor.read(in) instanceof Value.Struct arguments) {
             return new QueryKey(text, arguments);
         }
-        throw new MalformedException("arguments of a query that are no struct");
+        throw new MalformedException("query arguments that are not an object");
     }
 
     /** Returns the token after a unit. The given queries are complete at the new commit, and those that no longer are become parked. */

@@ -94,7 +94,7 @@ public final class HashFilter {
             }
             before += (quotient << REMAINDER_BITS) + bits.next(REMAINDER_BITS);
             if (before >= size << REMAINDER_BITS) {
-                throw new MalformedException("a filter with a place beyond its end");
+                throw new MalformedException("a filter with a member out of range");
             }
             slots[i] = before;
         }
@@ -122,7 +122,7 @@ public final class HashFilter {
 
         void expectPadding() {
             if (next(left) != 0) {
-                throw new MalformedException("a filter with bits behind its end");
+                throw new MalformedException("a filter with nonzero padding");
             }
         }
     }

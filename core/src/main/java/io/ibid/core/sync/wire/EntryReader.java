@@ -48,7 +48,7 @@ final class EntryReader {
         previousDot = EntryWriter.greatest(changed);
         if (kind == EntryWriter.KIND_DIGEST) {
             if ((head & ~EntryWriter.IS_FRESH) != kind) {
-                throw new ProtocolException("CHUNK with a digest that brings something");
+                throw new ProtocolException("CHUNK with a digest that has content");
             }
             in.expectEnd();
             document.remember(vv, knownReap);
@@ -125,7 +125,7 @@ final class EntryReader {
                 if (Cbor.read(in) instanceof Value.Struct token) {
                     yield new Cell.Attachment(token);
                 }
-                throw new ProtocolException("CHUNK with an attachment token that is no object");
+                throw new ProtocolException("CHUNK with an attachment token that is not an object");
             }
             case PN_COUNTER -> new Cell.PnCounter(Cbor.read(in));
             case COUNTER -> {
@@ -157,6 +157,6 @@ final class EntryReader {
         if (Cbor.read(in) instanceof Value.Struct fields) {
             return new Hint(fields);
         }
-        throw new ProtocolException("CHUNK with a routing hint that is no object");
+        throw new ProtocolException("CHUNK with a routing hint that is not an object");
     }
 }

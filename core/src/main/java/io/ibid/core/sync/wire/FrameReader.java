@@ -76,7 +76,7 @@ public final class FrameReader {
         for (int lane = 0; lane < Limits.LANES; lane++) {
             LaneReader reader = lanes.find(lane);
             if (reader != null && reader.isInsideEntry()) {
-                throw new ProtocolException("a frame starts its dictionaries empty inside an entry");
+                throw new ProtocolException("a frame resets the dictionaries inside an entry");
             }
         }
         lanes = new ByLane<>();
@@ -200,7 +200,7 @@ public final class FrameReader {
             if (id != Message.Query.EVERYTHING) {
                 text = text(SyncThreshold.SUBSCRIPTION_TEXT_CHARS.intValue());
                 if (!(Cbor.read(in) instanceof Value.Struct struct)) {
-                    throw new ProtocolException("SUBS with arguments that are no object");
+                    throw new ProtocolException("SUBS with arguments that are not an object");
                 }
                 arguments = struct;
             }
@@ -414,7 +414,7 @@ public final class FrameReader {
         String text = in.text();
         if (text.length() > charsMax) {
             throw new ProtocolException(
-                    FaultCode.LIMIT, "a text of " + text.length() + " characters; " + charsMax + " are allowed");
+                    FaultCode.LIMIT, "a string of " + text.length() + " characters; " + charsMax + " are allowed");
         }
         return text;
     }

@@ -51,7 +51,7 @@ final class HeldCodec {
 
     private static int atLeastOne(int candidates) {
         if (candidates == 0) {
-            throw new ProtocolException("HELD asks about nothing");
+            throw new ProtocolException("HELD asks about 0 documents");
         }
         return candidates;
     }
@@ -72,7 +72,7 @@ final class HeldCodec {
         for (int i = 0; i < size; i++) {
             int index = next + in.varint(SyncThreshold.HELD_CANDIDATES.intValue() - 1);
             if (index >= SyncThreshold.HELD_CANDIDATES.intValue()) {
-                throw new ProtocolException("HELD with a hit at " + index);
+                throw new ProtocolException("HELD with a hit at the invalid index " + index);
             }
             indexes.add(index);
             next = index + 1;
