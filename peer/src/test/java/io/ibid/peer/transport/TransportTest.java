@@ -172,7 +172,7 @@ class TransportTest {
         });
         String[] named = {
             "invalid frame length 1195725856",
-            "0 bytes",
+            "invalid frame length 0;",
             "does not declare its size",
             "declares 4194303",
             "malformed",
