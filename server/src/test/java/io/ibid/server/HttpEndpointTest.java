@@ -66,13 +66,13 @@ final class HttpEndpointTest {
 
     @Test
     void a_closed_server_gives_its_port_free_at_once() throws Exception {
-        TestServer server = new TestServer(directory, LIMITS);
-        int port = server.endpoint.port();
-        assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
-        server.endpoint.close();
+        int port;
+        try (TestServer server = new TestServer(directory, LIMITS)) {
+            port = server.endpoint.port();
+            assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
+        }
         assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
                 .isInstanceOf(ConnectException.class);
         open("127.0.0.1", port).close();
-        server.client.close();
     }
 }

@@ -2,11 +2,11 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class MassEvictionTest extends SessionScene {
         assertThat(lab.labels()).doesNotContain("FORGET");
     }
 
-        @Test
+    @Test
     void the_frame_size_setting_splits_a_long_list_of_evictions() {
         assertThat(largestFrameOfMassEviction(1 << 20)).isGreaterThan(65_536);
         assertThat(largestFrameOfMassEviction(65_536)).isLessThanOrEqualTo(65_536);

@@ -43,7 +43,10 @@ final class Admission {
         }
         long penaltyMs = violations.remainingMs(peer, clock.monotonicMs());
         if (penaltyMs > 0) {
-            session.fail(FaultCode.BUSY, "rejected for a while after a protocol violation: " + violations.cause(peer), penaltyMs);
+            session.fail(
+                    FaultCode.BUSY,
+                    "rejected for a while after a protocol violation: " + violations.cause(peer),
+                    penaltyMs);
             return;
         }
         for (Session other : all) {
@@ -56,14 +59,18 @@ final class Admission {
     /** If one of our own sessions sent the nonce, this peer has dialed itself. Otherwise a copy of its folder is running. */
     private void rejectOwnKey(Session session, byte[] remoteNonce, List<Session> all) {
         if (all.stream().anyMatch(other -> Arrays.equals(other.nonce(), remoteNonce))) {
-            session.fail(FaultCode.SELF, "this peer has dialled itself; remove its own address from those that it connects to");
+            session.fail(
+                    FaultCode.SELF,
+                    "this peer has dialled itself; remove its own address from those that it connects to");
             return;
         }
         log.error(
                 "Rejected a remote peer that has this device's key {}: one of the two database folders is a copy of the other."
                         + " Delete ditto_auth in the copy, so that it gets a key of its own",
                 self);
-        session.fail(FaultCode.COPY, "two peers run with the same device key " + self + "; delete ditto_auth in the copied folder");
+        session.fail(
+                FaultCode.COPY,
+                "two peers run with the same device key " + self + "; delete ditto_auth in the copied folder");
         storeIdRenewal.request("another process runs with its device key");
     }
 

@@ -179,7 +179,9 @@ public final class SyncEngine {
     }
 
     private void onStoreIdRenewed() {
-        sessions.all().forEach(session -> session.fail(FaultCode.BUSY, "this store has a new id, so the session must restart"));
+        sessions.all()
+                .forEach(session ->
+                        session.fail(FaultCode.BUSY, "this store has a new id, so the session must restart"));
         receivers.onStoreRenewed();
     }
 

@@ -223,7 +223,7 @@ public final class SimulatedPeer {
                     false,
                     standard.batchWindowMs(),
                     frameBytesMax,
-machine.chunkBytes(),
+                    machine.chunkBytes(),
                     machine.creditBytes(),
                     machine.stagedBytesInMemoryMax(),
                     stagingBytesMax,

@@ -1,10 +1,10 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
@@ -131,7 +131,7 @@ public final class Oracle {
                 }
             }
         });
-                forgetTicksIfClockWasCorrected(peer, change.hlc());
+        forgetTicksIfClockWasCorrected(peer, change.hlc());
         Integer other = transactionByTick.put(peer + " " + change.hlc(), written.size());
         if (other != null) {
             throw new Violation(
@@ -143,7 +143,7 @@ public final class Oracle {
                 .forEach(key -> byDocument.getOrDefault(key, new ArrayList<>()).add(transaction));
     }
 
-        /**
+    /**
      * A clock that was far ahead follows the wall clock back, and then passes times that it has issued before. That is safe for different documents,
      * and the checks of the dots still hold for each document.
      */

@@ -40,7 +40,9 @@ public final class StructRow implements Row {
     }
 
     private static boolean isToken(Value value) {
-        return value instanceof Value.Struct struct && struct.get("id") instanceof Value.Text && struct.get("len") instanceof Value.Int;
+        return value instanceof Value.Struct struct
+                && struct.get("id") instanceof Value.Text
+                && struct.get("len") instanceof Value.Int;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.Collections;
@@ -42,7 +42,7 @@ final class BackfillOffers {
     private record Offer(InterruptedBackfill backfill, List<Long> queryIds) {}
 
     BackfillOffers(SyncConfig config, LocalSubscriptions queries) {
-this.config = config;
+        this.config = config;
         this.queries = queries;
     }
 

@@ -77,7 +77,8 @@ final class EvictionReporter {
         List<DocumentKey> rest = unsent;
         unsent = List.of();
         while (!rest.isEmpty()) {
-            List<DocumentKey> part = rest.subList(0, ListBudget.countFitting(context.host().config(), rest));
+            List<DocumentKey> part =
+                    rest.subList(0, ListBudget.countFitting(context.host().config(), rest));
             rest = rest.subList(part.size(), rest.size());
             lastForget++;
             part.forEach(key ->

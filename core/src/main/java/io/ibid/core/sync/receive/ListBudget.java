@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 
@@ -17,7 +17,7 @@ final class ListBudget {
     private int items;
     private int bytes;
 
-        ListBudget(SyncConfig config) {
+    ListBudget(SyncConfig config) {
         bytesMax = config.listBytesMax();
     }
 
@@ -41,6 +41,7 @@ final class ListBudget {
         bytes += BYTES_PER_ITEM + itemBytes;
         items++;
         return items == 1
-                || !(SyncThreshold.LIST_BYTES.observe(bytes > bytesMax) || SyncThreshold.LIST_ITEMS.isExceededBy(items));
+                || !(SyncThreshold.LIST_BYTES.observe(bytes > bytesMax)
+                        || SyncThreshold.LIST_ITEMS.isExceededBy(items));
     }
 }

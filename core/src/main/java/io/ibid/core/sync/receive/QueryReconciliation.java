@@ -289,7 +289,9 @@ final class QueryReconciliation {
             part.add(new ReconStep.Wanted(entry.getKey(), entry.getValue()));
             bytes += BYTES_PER_WANTED
                     + ListBudget.BYTES_PER_ACTOR * entry.getValue().size();
-            if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size()) || SyncThreshold.LIST_BYTES.observe(bytes > context.host().config().listBytesMax())) {
+            if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size())
+                    || SyncThreshold.LIST_BYTES.observe(
+                            bytes > context.host().config().listBytesMax())) {
                 send(new ReconStep.Want(part, false));
                 part = new ArrayList<>();
                 bytes = 0;

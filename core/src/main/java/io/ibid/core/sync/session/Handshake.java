@@ -88,7 +88,9 @@ final class Handshake {
         }
         if (hello.frameBytesMax() < REMOTE_FRAME_BYTES_MIN) {
             throw new ProtocolException(
-                    FaultCode.LIMIT, "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN + " are required");
+                    FaultCode.LIMIT,
+                    "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN
+                            + " are required");
         }
         String refusal = link.refusal(hello.peerKey(), hello.isServer(), hello.credential());
         if (refusal != null) {

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.shared;
 
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.SyncThreshold;
 
 /**
  * The settings of one database's sync.
@@ -11,7 +11,7 @@ import io.ibid.core.env.PeerKey;
  * @param isServer whether this peer subscribes to all user collections
  * @param compresses whether frames may be compressed with LZ4
  * @param batchWindowMs the longest that a change waits to be sent while the previous unit is unanswered
-  * @param frameBytesMax the frame size within which lists are kept; see {@link #listBytesMax}
+ * @param frameBytesMax the frame size within which lists are kept; see {@link #listBytesMax}
  * @param chunkBytes the most bytes of a lane's stream in one CHUNK
  * @param creditBytes how far a sender may be ahead of what its receiver has staged
  * @param stagedBytesInMemoryMax what one session stages in memory; the rest spills to scratch storage
@@ -26,14 +26,14 @@ public record SyncConfig(
         boolean compresses,
         long batchWindowMs,
         int frameBytesMax,
-int chunkBytes,
+        int chunkBytes,
         long creditBytes,
         long stagedBytesInMemoryMax,
         long stagingBytesMax,
         long unitBytesMax,
         long tombstoneTtlHours) {
 
-        /** The size at which a list is continued in the next message. A frame may hold two lists, after smaller messages that waited for it. */
+    /** The size at which a list is continued in the next message. A frame may hold two lists, after smaller messages that waited for it. */
     public int listBytesMax() {
         return Math.min(SyncThreshold.LIST_BYTES.intValue(), frameBytesMax / 4);
     }
@@ -46,8 +46,8 @@ int chunkBytes,
                 isServer,
                 true,
                 20,
-1 << 20,
-16 << 10,
+                1 << 20,
+                16 << 10,
                 1 << 20,
                 8 << 20,
                 8L << 30,

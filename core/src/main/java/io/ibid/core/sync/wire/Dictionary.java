@@ -89,7 +89,8 @@ final class Dictionary<T> {
     /** Returns the value with this number. */
     T get(long number) {
         if (number < 1 || number > used) {
-            throw new ProtocolException("a reference to the undefined dictionary entry " + Long.toUnsignedString(number));
+            throw new ProtocolException(
+                    "a reference to the undefined dictionary entry " + Long.toUnsignedString(number));
         }
         @SuppressWarnings("unchecked")
         T value = (T) values[(int) number - 1];

@@ -108,7 +108,7 @@ public record DatabaseOptions(
                 standard.compresses(),
                 values.get(Catalogue.SYNC_BATCH_WINDOW_MS),
                 Math.clamp(values.get(Catalogue.SYNC_FRAME_BYTES_MAX), 0, standard.frameBytesMax()),
-standard.chunkBytes(),
+                standard.chunkBytes(),
                 values.get(Catalogue.SYNC_CREDIT_BYTES),
                 standard.stagedBytesInMemoryMax(),
                 values.get(Catalogue.STAGING_BYTES_MAX),
