@@ -7,6 +7,7 @@ import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_LISTENER_NS;
@@ -309,6 +310,16 @@ class SdkThresholdTest {
                     .isEqualTo(
                             IntStream.rangeClosed(51 - kept.size(), 50).boxed().toList());
             assertThat(exportedNumbers(production.with(LOG_EXPORT_BYTES, 1))).containsExactly(50);
+
+            rotation.set(new LogRotation(Long.MAX_VALUE, Long.MAX_VALUE, 4));
+            long before = Files.size(folder.resolve("ibid.log"));
+            log("line 51");
+            log("line 52");
+            long twoLines = Files.size(folder.resolve("ibid.log")) - before;
+            assertThat(exportedNumbers(production.with(LOG_EXPORT_TAIL_BYTES, twoLines)))
+                    .containsExactly(51, 52);
+            assertThat(exportedNumbers(production.with(LOG_EXPORT_TAIL_BYTES, twoLines - 1)))
+                    .containsExactly(52);
         } finally {
             LogRouter.INSTANCE.close(folder);
         }

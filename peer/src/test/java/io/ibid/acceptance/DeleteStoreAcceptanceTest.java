@@ -32,6 +32,7 @@ class DeleteStoreAcceptanceTest extends OneInstance {
     @Test
     void a_deleted_database_opens_empty_as_a_new_device() {
         String before = key(ditto);
+        ditto.getSmallPeerInfo().setMetadata(Map.of("user", "Ada"));
         ditto.close();
         DittoFactory.deleteStore(ditto.getConfig());
         assertThat(folder).doesNotExist();
@@ -41,6 +42,7 @@ class DeleteStoreAcceptanceTest extends OneInstance {
         Ditto fresh = peers.open("a");
         assertThat(Peers.count(fresh, "cars")).isZero();
         assertThat(key(fresh)).isNotEqualTo(before);
+        assertThat(fresh.getSmallPeerInfo().getMetadata()).isEmpty();
     }
 
     @Test

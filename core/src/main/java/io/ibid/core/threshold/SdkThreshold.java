@@ -24,6 +24,8 @@ public enum SdkThreshold implements Threshold {
 
     /** Size of the rotated files in an export of the log; older ones are left out. */
     LOG_EXPORT_BYTES(Range.limit(16 << 20)),
+    /** Size of the growing file in an export of the log, before compression; older lines are left out. */
+    LOG_EXPORT_TAIL_BYTES(Range.limit(64 << 20)),
     /** Lines that wait for the application's log callback; further ones do not reach it. */
     LOG_CALLBACK_QUEUE_LINES(Range.limit(10_000)),
     /** Statements whose warnings are remembered as logged; beyond it all are logged again. */

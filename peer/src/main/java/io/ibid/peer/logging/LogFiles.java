@@ -1,8 +1,11 @@
 package io.ibid.peer.logging;
 
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,6 +44,7 @@ final class LogFiles implements AutoCloseable {
     private long bytes;
     private Instant begun = Instant.EPOCH;
     private boolean failed;
+    private boolean isClosed;
 
     LogFiles(Path folder, Clock clock, Supplier<LogRotation> rotation) {
         this.rotation = rotation;
@@ -49,6 +53,9 @@ final class LogFiles implements AutoCloseable {
     }
 
     synchronized void append(String line) {
+        if (isClosed) { // A line that races with the close must not open the file again.
+            return;
+        }
         byte[] encoded = line.getBytes(StandardCharsets.UTF_8);
         try {
             OutputStream open = out == null ? open() : out;
@@ -88,10 +95,17 @@ final class LogFiles implements AutoCloseable {
         Path current = folder.resolve(CURRENT);
         List<Path> old = rotated();
         Path rotated = folder.resolve("ibid-" + STAMP.format(nextStamp(old)) + ".log.gz");
-        try (OutputStream compressed = new GZIPOutputStream(Files.newOutputStream(rotated))) {
-            Files.copy(current, compressed);
+        try {
+            try (OutputStream file = Files.newOutputStream(rotated);
+                    OutputStream compressed = new GZIPOutputStream(file)) {
+                Files.copy(current, compressed);
+            }
+            Files.delete(current);
+        } catch (IOException e) {
+            // The next line tries again under a new name, so every failed attempt would leave a file.
+            Files.deleteIfExists(rotated);
+            throw e;
         }
-        Files.delete(current);
         old.add(rotated);
         while (old.size() >= filesMax) {
             Files.delete(old.removeFirst());
@@ -127,8 +141,13 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
-    /** Writes what is there, oldest first, as one gzip stream; of too much, the newest files. */
+    /** Writes what is there, oldest first, as one gzip stream; of too much, the newest lines. */
     synchronized void exportTo(OutputStream target) throws IOException {
+        Path current = folder.resolve(CURRENT);
+        if (Files.exists(current) && LOG_EXPORT_TAIL_BYTES.isExceededBy(Files.size(current))) {
+            exportTail(current, target);
+            return;
+        }
         List<Path> rotated = rotated();
         int first = rotated.size();
         for (long exported = 0; first > 0; first--) {
@@ -141,7 +160,6 @@ final class LogFiles implements AutoCloseable {
         for (Path file : rotated.subList(first, rotated.size())) {
             Files.copy(file, target);
         }
-        Path current = folder.resolve(CURRENT);
         GZIPOutputStream compressed = new GZIPOutputStream(target);
         if (Files.exists(current)) {
             Files.copy(current, compressed);
@@ -149,8 +167,23 @@ final class LogFiles implements AutoCloseable {
         compressed.finish();
     }
 
+    /** Compresses the whole lines within the last {@code LOG_EXPORT_TAIL_BYTES} of a file that is larger than that. */
+    private static void exportTail(Path file, OutputStream target) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            in.skipNBytes(Files.size(file) - LOG_EXPORT_TAIL_BYTES.value() - 1);
+            int skipped;
+            do {
+                skipped = in.read();
+            } while (skipped >= 0 && skipped != '\n');
+            GZIPOutputStream compressed = new GZIPOutputStream(target);
+            in.transferTo(compressed);
+            compressed.finish();
+        }
+    }
+
     @Override
     public synchronized void close() {
+        isClosed = true;
         if (out != null) {
             try {
                 out.close();
