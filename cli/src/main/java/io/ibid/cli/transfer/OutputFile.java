@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ final class OutputFile implements AutoCloseable {
         }
         boolean isStream = Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file);
         this.target = !isStream && Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-        this.partial = isStream ? null : target.resolveSibling(target.getFileName() + ".partial");
+        this.partial = isStream ? null : partialBeside(target);
         this.channel = FileChannel.open(
                 partial == null ? target : partial,
                 StandardOpenOption.WRITE,
@@ -57,6 +59,14 @@ final class OutputFile implements AutoCloseable {
         OutputStream bytes = Channels.newOutputStream(channel);
         this.encoded = FileName.of(file).isGzip() ? new GZIPOutputStream(bytes, 1 << 16) : bytes;
         this.writer = new BufferedWriter(new OutputStreamWriter(encoded, StandardCharsets.UTF_8), 1 << 16);
+    }
+
+    /** Each export gets its own name, so that two exports to one target do not write into each other's file. */
+    private static Path partialBeside(Path target) {
+        String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
+        partial.toFile().deleteOnExit(); // after Ctrl-C
+        return partial;
     }
 
     Writer writer() {
@@ -82,7 +92,7 @@ final class OutputFile implements AutoCloseable {
         if (partial != null) {
             channel.force(true);
             writer.close();
-            Files.move(partial, target, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

@@ -132,6 +132,20 @@ class ExportTest {
     }
 
     @Test
+    void an_export_that_fails_does_not_harm_another_one_to_the_same_file() throws IOException {
+        Path file = db.write("c.jsonl", "old");
+        try (OutputFile complete = new OutputFile(file, true)) {
+            complete.writer().append("complete").flush();
+            try (OutputFile failed = new OutputFile(file, true)) {
+                failed.writer().write("half");
+            }
+            complete.commit();
+        }
+        assertThat(file).hasContent("complete");
+        assertThat(file.getParent()).isDirectoryNotContaining("glob:**.partial");
+    }
+
+    @Test
     void a_system_collection_is_exported_like_any_other() {
         assertThat(db.export("system:dual", "dual.jsonl")).content().isEqualTo("{\"_id\":\"dual\"}\n");
     }

@@ -96,6 +96,7 @@ class ImportTest {
             _id;name;price~a;Café;1 200,75~b;Milk;2,50                         ¦
             _id,name,price~a,Café,'1,200.75'~b,Milk,2.5                        ¦
             _id , name, price~a, 'Café', 1200.75~b, Milk , 2.5                 ¦
+            _id\u00A0,name,price~a,Café,1200.75\u00A0~\u00A0~b,Milk,2.5        ¦
             _id,name,price,~a,Café,1200.75,~b,Milk,2.5                         ¦
             _id,name,price~a,Café,1200.75,~b,Milk,2.5,,                        ¦
             ~_id,name,price~,,~a,Café,1200.75~␣␣~~b,Milk,2.5~,,~               ¦
@@ -150,6 +151,12 @@ class ImportTest {
             f.csv   ¦ zip~01067~10115                           ¦ {'zip':'01067'} {'zip':'10115'} ¦ column zip
             f.csv   ¦ sim~89000000000000000123~7                ¦ {'sim':'7'} {'sim':'89000000000000000123'} ¦ column sim
             f.csv   ¦ _id~1~1.10                                ¦ {'_id':'1'} {'_id':'1.10'} ¦ column _id
+            f.csv   ¦ _id~12e4~ab3f                             ¦ {'_id':'12e4'} {'_id':'ab3f'} ¦
+            f.csv   ¦ n~1234567890123456.78                     ¦ {'n':1234567890123456.8} ¦ is rounded
+            f.csv   ¦ a,b~1.000000000000000056e-01,0.30000000000000004 ¦ {'a':0.1,'b':0.30000000000000004} ¦
+            f.csv   ¦ kg,tags~1.250,'1,2'                       ¦ {'kg':1250,'tags':1.2} ¦ column kg is read as thousands
+            f.csv   ¦ p;v~2,500;1.5                             ¦ {'p':2500,'v':1.5} ¦ column p is read as thousands
+            f.csv   ¦ ip;p~192.168.100.200;2,5                  ¦ {'ip':'192.168.100.200','p':2.5} ¦
             f.csv   ¦ n~7~n/a                                   ¦ {'n':'n/a'} {'n':7} ¦ line 3: 'n/a' in the column n
             f.csv   ¦ a,b~'7',7                                 ¦ {'a':'7','b':7} ¦ column a is quoted
             f.csv   ¦ n;p~1.700;2,5                             ¦ {'n':1700,'p':2.5} ¦
@@ -167,6 +174,9 @@ class ImportTest {
             f.json  ¦ {'rows':[{'id':'a','key':'a','doc':{'_id':'a'}},{'id':'b','doc':null}]} ¦ {'_id':'a'} ¦ nothing at rows.doc
             f.json  ¦ {'type':'FeatureCollection','features':[{'id':1}]} ¦ {'id':1} ¦ features
             f.json  ¦ {'k1':{'n':1},'k2':{'n':2}}               ¦ {'_id':'k1','n':1} {'_id':'k2','n':2} ¦ names as ids
+            f.json  ¦ {'k1':{'a':1},'k2':{'b':2}}               ¦ {'k1':{'a':1},'k2':{'b':2}} ¦ imported as one document
+            f.json  ¦ {'order':{'by':'x','lines':[{'n':1}]}}    ¦ {'order':{'by':'x','lines':[{'n':1}]}} ¦ --records order.lines
+            f.json  ¦ {'page':{'by':'x','rows':[{'n':1}]}}      ¦ {'n':1} ¦ without by
             f.json  ¦ {'customer':'x','items':[{'n':1}]}        ¦ {'customer':'x','items':[{'n':1}]} ¦ --records items
             f.json  ¦ {'items':[{'n':1}],'_id':'o'}             ¦ {'_id':'o','items':[{'n':1}]} ¦
             f.json  ¦ {'items':[{'n':1}]}~{'items':[]}          ¦ {'items':[]} {'items':[{'n':1}]} ¦

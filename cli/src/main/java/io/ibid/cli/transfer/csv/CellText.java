@@ -54,11 +54,28 @@ final class CellText {
 
     /** Whether an import would trim the cell, give it a type, or take a character of it for the separator, unless it stands in quotes. */
     static boolean needsQuotes(String cell) {
-        return !cell.equals(cell.strip())
+        return !cell.equals(trim(cell))
                 || isNumber(cell)
                 || isCode(cell)
                 || bool(cell) != null
                 || cell.chars().anyMatch(character -> CsvDialect.SEPARATORS.indexOf(character) >= 0);
+    }
+
+    /** The cell without the blanks around it. Unlike {@link String#strip}, also removes the no-break spaces of text copied from the web. */
+    static String trim(String cell) {
+        int start = 0;
+        int end = cell.length();
+        while (start < end && isBlank(cell.charAt(start))) {
+            start++;
+        }
+        while (start < end && isBlank(cell.charAt(end - 1))) {
+            end--;
+        }
+        return cell.substring(start, end);
+    }
+
+    private static boolean isBlank(char character) {
+        return Character.isWhitespace(character) || Character.isSpaceChar(character);
     }
 
     static boolean isNumber(String cell) {

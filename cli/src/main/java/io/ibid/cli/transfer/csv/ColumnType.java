@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * zero makes a whole column text, and one {@code 2,5} tells what {@code 1.200} means.
  */
 final class ColumnType {
+    /** With a decimal comma, {@code 192.168.100.200} has the syntax of a number. */
+    private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.(1\\d\\d|2[0-4]\\d|25[0-5])){3}");
+
     private final String name;
     private final char separator;
     private long numbers;
@@ -23,6 +27,7 @@ final class ColumnType {
     private @Nullable Example text;
     private @Nullable Example quotedNumber;
     private @Nullable Example ambiguousNumber;
+    private @Nullable Example roundedNumber;
     /** Null while the cells are observed, and for a column that stays text. */
     private @Nullable DecimalMark mark;
 
@@ -57,7 +62,9 @@ final class ColumnType {
             } else {
                 text = first(text, line, content);
             }
-        } else if (name.equals("_id") && hasMark) { // an id cannot be a float
+        } else if (name.equals("_id") && (hasMark || withPoint instanceof Value.Float)) { // an id cannot be a float
+            code = first(code, line, content);
+        } else if (withPoint == null && IP_ADDRESS.matcher(content).matches()) {
             code = first(code, line, content);
         } else {
             observeNumber(line, content, withPoint, withComma);
@@ -66,10 +73,13 @@ final class ColumnType {
 
     private void observeNumber(long line, String content, @Nullable Value withPoint, @Nullable Value withComma) {
         numbers++;
+        if (roundedNumber == null && (withPoint == null ? DecimalMark.COMMA : DecimalMark.POINT).rounds(content)) {
+            roundedNumber = new Example(line, content);
+        }
         if (withComma == null) {
             pointVotes++;
         } else if (withPoint == null) {
-            commaVotes += content.contains(",") ? 1 : 0; // 192.168.100.200 proves nothing
+            commaVotes += content.contains(",") ? 1 : 0; // the version 1.200.300 proves nothing
         } else if (!withPoint.equals(withComma)) {
             ambiguousNumber = first(ambiguousNumber, line, content);
         }
@@ -100,6 +110,9 @@ final class ColumnType {
             return;
         }
         mark = given == null ? chooseMark(ofTable, file, warnings) : given;
+        if (roundedNumber != null) {
+            warnings.add(about(file, roundedNumber, "has more digits than a float holds, and is rounded"));
+        }
         if (quotedNumber != null) {
             warnings.add(about(file, quotedNumber, "is quoted, so it stays text"));
         } else if (numbers > 0 && text != null) {
@@ -119,8 +132,20 @@ final class ColumnType {
             }
             return commaVotes > pointVotes ? DecimalMark.COMMA : DecimalMark.POINT;
         }
-        if (ofTable != null || ambiguousNumber == null) {
+        if (ambiguousNumber == null) {
             return Objects.requireNonNullElse(ofTable, DecimalMark.POINT);
+        }
+        if (ofTable != null) {
+            // The proof may be a list such as 1,2 or a version such as 1.5.
+            if (separator == (ofTable == DecimalMark.COMMA ? ',' : ';')
+                    && ofTable.parse(ambiguousNumber.cell()) instanceof Value.Int) {
+                warnings.add(about(
+                        file,
+                        ambiguousNumber,
+                        "is read as thousands, because other columns have a decimal " + lower(ofTable)
+                                + "; --decimal names the other mark"));
+            }
+            return ofTable;
         }
         // Tables of countries with a decimal comma are separated by semicolons, or sometimes by tabs.
         boolean hasComma = ambiguousNumber.cell().contains(",");

@@ -20,8 +20,7 @@ final class CsvHeader {
             CsvRow.Cell cell = row.cells().get(column);
             String name = isNameless(column)
                     ? "column_" + (column + 1)
-                    : CellText.unprotect(
-                            cell.isQuoted() ? cell.text() : cell.text().strip());
+                    : CellText.unprotect(cell.isQuoted() ? cell.text() : CellText.trim(cell.text()));
             if (!seen.add(name)) {
                 throw file.failure(row.line(), "the header names " + name + " twice");
             }

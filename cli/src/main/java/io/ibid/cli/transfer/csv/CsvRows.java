@@ -123,7 +123,7 @@ final class CsvRows implements AutoCloseable {
             if (RecordLimit.isExceededBy(bytes)) {
                 throw file.failure(line, RecordLimit.problem());
             }
-            cells.add(new CsvRow.Cell(quoted ? text : text.strip(), quoted && !areQuotesMeaningless));
+            cells.add(new CsvRow.Cell(quoted ? text : CellText.trim(text), quoted && !areQuotesMeaningless));
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.ibid.cli.transfer.csv;
 
 import io.ibid.core.value.Value;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,9 @@ public enum DecimalMark {
 
     private static final int CHARACTERS_MAX = 32;
 
+    /** A float keeps any number with so many digits. */
+    private static final int FLOAT_DIGITS = 15;
+
     private final char mark;
     private final Pattern syntax;
 
@@ -24,7 +29,7 @@ public enum DecimalMark {
                 "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:" + group + ")+)(?:[" + mark + "]\\d+)?(?:[eE][+-]?\\d+)?");
     }
 
-    /** The number that a text stands for; null when it is none, or would lose digits. */
+    /** The number that a text stands for; null when it is none, or an integer that would lose digits. */
     @Nullable
     Value parse(String text) {
         boolean mayBeNumber =
@@ -32,18 +37,33 @@ public enum DecimalMark {
         if (!mayBeNumber || !syntax.matcher(text).matches()) {
             return null;
         }
+        String plain = plain(text);
+        return plain.indexOf('.') < 0 && plain.indexOf('e') < 0 ? integer(plain) : floatingPoint(plain);
+    }
+
+    /** Whether the text is a number with more digits than its float holds. */
+    boolean rounds(String text) {
+        if (text.length() <= FLOAT_DIGITS || !(parse(text) instanceof Value.Float(double number)) || number == 0) {
+            return false;
+        }
+        BigDecimal written = new BigDecimal(plain(text)).stripTrailingZeros();
+        // Programs print a float with the fewest digits that identify it, or with a fixed number of digits.
+        BigDecimal fixed = new BigDecimal(number).round(new MathContext(written.precision()));
+        return written.compareTo(BigDecimal.valueOf(number)) != 0 && written.compareTo(fixed) != 0;
+    }
+
+    /** A number of this syntax as Java writes it. */
+    private String plain(String text) {
         StringBuilder plain = new StringBuilder(text.length());
-        boolean isInteger = true;
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);
             if (character == mark || character == 'e' || character == 'E') {
                 plain.append(character == mark ? '.' : 'e');
-                isInteger = false;
             } else if (character == '-' || character == '+' || Character.isDigit(character)) {
                 plain.append(character);
             }
         }
-        return isInteger ? integer(plain.toString()) : floatingPoint(plain.toString());
+        return plain.toString();
     }
 
     private static @Nullable Value integer(String digits) {

@@ -6,8 +6,13 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ibid.cli.transfer.file.InputFile;
 import io.ibid.cli.transfer.file.Warnings;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,10 @@ final class RecordSearch {
     private final JsonTokens tokens;
     private final List<RecordList> lists = new ArrayList<>();
     private final List<String> members = new ArrayList<>();
+    /** The member names of each nested object that has one of the lists in it. */
+    private final Map<RecordPath, Set<String>> nestedMembers = new HashMap<>();
+
+    private boolean areAllObjects = true;
     /** The names that all members of the top-level object have in common; null before the first member. */
     private @Nullable Set<String> sharedNames;
 
@@ -75,6 +84,7 @@ final class RecordSearch {
                 continue;
             }
             members.add(name);
+            areAllObjects &= tokens.isAt(JsonToken.START_OBJECT);
             Set<String> names = survey(RecordPath.TOP.then(name));
             if (sharedNames == null) {
                 sharedNames = names;
@@ -98,7 +108,8 @@ final class RecordSearch {
 
     /** @param path null when lists inside the object are of no interest */
     private Set<String> surveyObject(@Nullable RecordPath path) {
-        Set<String> names = new HashSet<>();
+        Set<String> names = new LinkedHashSet<>();
+        int listsBefore = lists.size();
         for (String name = tokens.nextMember(); name != null; name = tokens.nextMember()) {
             boolean isSurveyed = !IMPORT_SURVEYED_MEMBERS.isReachedBy(names.size()) && names.add(name);
             if (isSurveyed && path != null) {
@@ -106,6 +117,9 @@ final class RecordSearch {
             } else {
                 tokens.skip();
             }
+        }
+        if (path != null && lists.size() > listsBefore) {
+            nestedMembers.put(path, new LinkedHashSet<>(names));
         }
         return names;
     }
@@ -126,22 +140,22 @@ final class RecordSearch {
     private RecordPath choose(InputFile file, Warnings warnings) {
         String oneObject = file.name() + " is one object";
         String remedy = "; --records . imports the object as one document";
-        boolean areAllObjects = sharedNames != null && !sharedNames.isEmpty();
-        if (areAllObjects && members.size() > 1) {
+        boolean areAllSimilar = sharedNames != null && !sharedNames.isEmpty();
+        if (areAllSimilar && members.size() > 1) {
             warnings.add(oneObject + ", whose members are imported as documents, with their names as ids" + remedy);
             return RecordPath.TOP.then(RecordPath.EVERY_MEMBER);
         }
         List<RecordList> wrapped = lists.stream().filter(this::holdsTheRecords).toList();
         if (wrapped.size() == 1) {
             RecordPath records = wrapped.getFirst().records();
-            List<String> others = membersBeside(records);
+            List<String> others = membersBeside(wrapped.getFirst().path());
             if (!others.isEmpty()) {
                 warnings.add(oneObject + "; the records under " + records + " are imported, without "
                         + Warnings.shorten(String.join(", ", others), 200) + remedy);
             }
             return records;
         }
-        if (!lists.isEmpty() || areAllObjects) {
+        if (!lists.isEmpty() || (areAllObjects && !members.isEmpty())) {
             String path = lists.isEmpty() ? "'*'" : lists.getFirst().records().toString();
             warnings.add(oneObject
                     + ", and is imported as one document; to import records inside it, name their path, such as --records "
@@ -166,9 +180,16 @@ final class RecordSearch {
                                 && !list.firstNames().isEmpty()));
     }
 
+    /** The members that an import of the list at this path leaves out, on every level above the list. */
     private List<String> membersBeside(RecordPath path) {
-        return members.stream()
-                .filter(name -> !name.equals(path.steps().getFirst()))
-                .toList();
+        List<String> others = new ArrayList<>();
+        RecordPath parent = RecordPath.TOP;
+        for (String step : path.steps()) {
+            Collection<String> names =
+                    parent.equals(RecordPath.TOP) ? members : Objects.requireNonNull(nestedMembers.get(parent));
+            names.stream().filter(name -> !name.equals(step)).forEach(others::add);
+            parent = parent.then(step);
+        }
+        return others;
     }
 }
