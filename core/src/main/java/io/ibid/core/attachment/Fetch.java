@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One content on its way here, for listeners or for remote peers who asked for it. First somebody says what it is: its length and the root
+ * One content being fetched, for listeners or for remote peers that requested it. First a remote peer sends its length and the root
  * of its tree, which the id proves. Then come the pages of hashes, which the root proves, and the chunks, which the hashes prove, each
  * from any source that has it; what is wrong costs one message and its source. It ends when all is here, when nobody wants it, or when
  * no document refers to it any more. Loop only.

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 
 /**
  * Fetches to a server the logs ({@link LogRequests}) and support bundles that it has requested, since a device may be offline again when
- * somebody wants to read them. One thread.
+ * a reader asks for them. One thread.
  */
 final class LogArchives {
     private static final Logger LOG = Logs.of(LogArchives.class);
