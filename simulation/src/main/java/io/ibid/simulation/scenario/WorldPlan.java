@@ -38,6 +38,9 @@ public record WorldPlan(
 
     private static final int CROWD = 100;
 
+    /** The time that the calm phase allows for reading and committing one page of a surplus offer. */
+    private static final long OFFERED_PAGE_MS = 500;
+
     /** A world in which everything happens that is planned. */
     public WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
         this(
@@ -116,9 +119,14 @@ public record WorldPlan(
         return tuning != null && seed % 3 == 0;
     }
 
-    /** How long peers have to agree in the end. A restored server is a new store, and peers first wait for a backfill of the former one. */
+    /**
+     * How long peers have to agree in the end. A restored server is a new store, and peers first wait for a backfill of the former one. Surplus
+     * documents are offered one page per commit, so tiny pages take longer.
+     */
     public long calmMs() {
-        return traffic.calmMs() + (restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0);
+        long restoreMs = restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
+        long offeredPages = traffic.documents() / SyncThreshold.OFFERED_PAGE_DOCUMENTS.value();
+        return traffic.calmMs() + restoreMs + offeredPages * OFFERED_PAGE_MS;
     }
 
     public ClusterOracle.Conditions conditions() {

@@ -95,7 +95,8 @@ public record Traffic(
         return textCharactersMax > TEXT_CHARACTERS_MAX ? 240_000 : 45_000;
     }
 
-    int documents() {
+    /** How many different documents the applications write. */
+    public int documents() {
         return collections.size() * tenants * documentsPerTenant;
     }
 }
