@@ -11,6 +11,7 @@ import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
@@ -32,6 +33,7 @@ public final class Database {
     private final LiveQueries liveQueries;
     private final CommitPublisher publisher;
     private final WritePath writer;
+    private final LocalState localState;
     private final SyncEngine sync;
     private final Requests requests;
     private final Attachments attachments;
@@ -69,6 +71,7 @@ public final class Database {
                 ? new PrematurePublisher(config.ablation(), store, liveQueries::onCommit, sessions)
                 : new CommitPublisher(store, liveQueries::onCommit, sessions);
         this.writer = new WritePath(env, config, store, publisher);
+        this.localState = new LocalState(store::published, writer);
         this.sync = new SyncEngine(
                 config.sync(),
                 env,
@@ -140,6 +143,11 @@ public final class Database {
     /** The write lock and group commit. */
     public WritePath writer() {
         return writer;
+    }
+
+    /** Reads on any thread, updates on the loop. What this node keeps besides documents. */
+    public LocalState localState() {
+        return localState;
     }
 
     /** Loop. Calls the listener with each later commit, in order, once it is published. The commit is open only during the call. */

@@ -132,7 +132,9 @@ public final class WritePath implements Writer {
     private Outcome write(Change change) {
         try {
             @Nullable Commit commit = store.write(change);
-            if (change instanceof Change.Indexing || change instanceof Change.Renewal) {
+            if (change instanceof Change.Indexing
+                    || change instanceof Change.Renewal
+                    || change instanceof Change.LocalEntries) {
                 return new Outcome.NewState(store.written().acquire());
             }
             return commit == null

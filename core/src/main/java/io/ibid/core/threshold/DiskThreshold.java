@@ -53,6 +53,8 @@ public enum DiskThreshold implements Threshold {
     /** A check stops after this many findings, and a salvage prints no more lines; its report file has them all. */
     CHECK_FINDINGS(Range.limit(1_000)),
 
+    /** The most that the keys and values of the local state may take together. */
+    LOCAL_STATE_BYTES(Range.limit(64 << 20)),
     /** A failed write is blamed on a full disk when less than this is free. */
     DISK_FULL_BYTES(Range.limit(1 << 20));
 

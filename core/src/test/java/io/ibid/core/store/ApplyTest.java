@@ -44,6 +44,7 @@ class ApplyTest {
                         unit.sidePuts(),
                         unit.node());
             case Change.Beside beside -> beside;
+            case Change.LocalEntries entries -> entries;
             case Change.Reap reap -> reap;
             case Change.Indexing indexing -> indexing;
             case Change.Renewal renewal -> renewal;

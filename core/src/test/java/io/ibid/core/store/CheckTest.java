@@ -157,6 +157,9 @@ class CheckTest {
             if (table == Keys.PARTS || table == RetainedKeys.TABLE) {
                 continue; // filled only while a change or an eviction is in flight
             }
+            if (table == Keys.LOCAL_STATE) {
+                continue; // no transaction writes it; see LocalStateTest
+            }
             try (Snapshot snapshot = reopened().snapshot();
                     Cursor cursor = snapshot.scan(new byte[] {table}, new byte[] {(byte) (table + 1)}, false)) {
                 assertThat(cursor.next()).as("table %s is filled", (char) table).isTrue();

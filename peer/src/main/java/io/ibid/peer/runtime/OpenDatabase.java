@@ -74,6 +74,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final SyncControl sync;
     private final Mesh mesh;
     private final AttachmentStore attachments;
+    private final BlockingLocalState localState;
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
     private final RemoteQueryExecutor remoteQueryExecutor;
@@ -129,6 +130,8 @@ public final class OpenDatabase implements AutoCloseable {
                 new Rights(options.server(), options.directory() == null));
         this.observers = new Observers(database, statements, threads);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
+        this.localState = new BlockingLocalState(
+                database.localState(), loop, calls, this::closedError, statements::refuseNesting);
         this.supportBundles = new SupportBundles(
                 database,
                 options,
@@ -265,6 +268,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** The contents of attachments. */
     public AttachmentStore attachments() {
         return attachments;
+    }
+
+    /** What this node keeps besides documents, such as API keys. It is durable, in backups, and never synced. */
+    public BlockingLocalState localState() {
+        return localState;
     }
 
     /** The system parameters that are in force. */

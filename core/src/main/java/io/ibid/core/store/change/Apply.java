@@ -91,6 +91,7 @@ public final class Apply {
                 touched.sort(Comparator.comparing(Touch::key)); // as the index has them
             }
             case Change.Beside beside -> {}
+            case Change.LocalEntries entries -> {}
             case Change.Reap reap -> reap(reap);
             case Change.Indexing indexing -> tables.indexes().step(indexing.step());
             case Change.Renewal renewal -> tables.renew(renewal.storeId());

@@ -42,6 +42,7 @@ public sealed interface Change extends Proposal {
             case Local local -> true;
             case Unit unit -> !unit.accepted().isEmpty();
             case Beside beside -> false;
+            case LocalEntries entries -> false;
             case Reap reap -> false;
             case Indexing indexing -> false;
             case Renewal renewal -> false;
@@ -97,6 +98,18 @@ public sealed interface Change extends Proposal {
 
         public boolean isEmpty() {
             return sidePuts.isEmpty() && node.equals(NodeEffects.NONE);
+        }
+    }
+
+    /** Writes entries of the local state. Makes no commit, but is published like one. */
+    record LocalEntries(long hlc, List<SidePut> sidePuts) implements Change {
+        public LocalEntries {
+            sidePuts = List.copyOf(sidePuts);
+        }
+
+        @Override
+        public NodeEffects node() {
+            return NodeEffects.NONE;
         }
     }
 

@@ -6,6 +6,7 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.record.Corruption;
@@ -112,6 +113,7 @@ public final class Check {
         PartnerCheck partners = new PartnerCheck(this, image);
         table(Keys.TOKENS, "tokens", partners::token);
         table(Keys.ACKNOWLEDGEMENTS, "acknowledgements", partners::acknowledgement);
+        table(Keys.LOCAL_STATE, "local state", LocalStateTable::check);
         MetadataCheck metadata = new MetadataCheck(this, image);
         table(Keys.META, "metadata", metadata::entry);
         metadata.finish(documents.counts(), index.evictions());

@@ -147,6 +147,11 @@ public final class Head {
         return new Change.Beside(lastTime(), sidePuts, NodeEffects.NONE);
     }
 
+    /** A change of the local state. */
+    public Change localState(List<SidePut> writes) {
+        return new Change.LocalEntries(lastTime(), writes);
+    }
+
     /** Gives the store a new id: it was restored to an older state, or runs twice. */
     public Change renewal() {
         return new Change.Renewal(lastTime(), GeneratedId.ofStore(randomness));

@@ -24,6 +24,7 @@ public final class Keys {
     public static final byte META = 'M';
     public static final byte PURGED = 'P';
     public static final byte TOKENS = 'R';
+    public static final byte LOCAL_STATE = 'S';
     public static final byte TOMBSTONES = 'T';
     public static final byte INDEX_ENTRIES = EntryFormat.TABLE;
 
@@ -40,6 +41,7 @@ public final class Keys {
             META,
             PURGED,
             TOKENS,
+            LOCAL_STATE,
             TOMBSTONES,
             INDEX_ENTRIES);
 

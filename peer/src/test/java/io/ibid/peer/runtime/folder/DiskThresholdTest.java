@@ -57,6 +57,7 @@ class DiskThresholdTest {
         deadDataIsReclaimedByTheTimerOnceWritesPause();
         deadDataIsReclaimedAtClose();
         findingsAndLossesAreBounded();
+        theLocalStateIsBounded();
         aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull();
         assertThat(coverage.gaps(DiskThreshold.values())).isEmpty();
     }
@@ -232,6 +233,25 @@ class DiskThresholdTest {
             assertThat(outcome.losses()).hasSize(4).last().asString().startsWith("7 more losses");
             assertThat(Files.readAllLines(outcome.kept().resolve("report.txt"))).hasSize(10);
             assertThat(Inspection.run(options)).isEmpty();
+        }
+    }
+
+    private void theLocalStateIsBounded() {
+        DatabaseOptions options = DatabaseOptions.peer(temporary.resolve("local"), "t");
+        Value value = Value.of("x".repeat(600));
+        try (Tuning.Scope scope =
+                smallest().with(DiskThreshold.LOCAL_STATE_BYTES, 1_000).install()) {
+            try (OpenDatabase database = OpenDatabase.open(options)) {
+                database.localState().put("keys", "a", value);
+                database.localState().put("keys", "a", value);
+            }
+            try (OpenDatabase database = OpenDatabase.open(options)) {
+                assertThatThrownBy(() -> database.localState().put("keys", "b", value))
+                        .hasMessageContaining("1000 bytes");
+                database.localState().remove("keys", "a");
+                database.localState().put("keys", "b", value);
+                assertThat(database.localState().list("keys")).containsOnlyKeys("b");
+            }
         }
     }
 

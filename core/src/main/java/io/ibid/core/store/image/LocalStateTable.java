@@ -1,0 +1,95 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The table {@code S}, which holds the local state: values by namespace and name. Stateless. */
+public final class LocalStateTable {
+    private LocalStateTable() {}
+
+    /** The write of one entry; a null value removes it. */
+    public static SidePut put(String namespace, String name, @Nullable Value value) {
+        return new SidePut(key(namespace, name), value == null ? null : Cbor.encode(value));
+    }
+
+    public static @Nullable Value get(Snapshot snapshot, String namespace, String name) {
+        byte[] stored = snapshot.get(key(namespace, name));
+        return stored == null ? null : value(stored);
+    }
+
+    public static SortedMap<String, Value> list(Snapshot snapshot, String namespace) {
+        SortedMap<String, Value> entries = new TreeMap<>();
+        byte[] prefix = prefix(namespace).toByteArray();
+        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                entries.put(name(cursor.key()), value(cursor.value()));
+            }
+        }
+        return entries;
+    }
+
+    /** The size of all entries: their keys and encoded values. */
+    public static long bytes(Snapshot snapshot) {
+        long bytes = 0;
+        byte[] table = {Keys.LOCAL_STATE};
+        try (Cursor cursor = snapshot.scan(table, Keys.after(table), false)) {
+            while (cursor.next()) {
+                bytes += cursor.key().length + behindCommit(cursor.value()).remaining();
+            }
+        }
+        return bytes;
+    }
+
+    /** By how much a write changes {@link #bytes}. */
+    public static long growth(Snapshot snapshot, SidePut write) {
+        byte[] before = snapshot.get(write.key());
+        byte[] after = write.value();
+        return (after == null ? 0L : write.key().length + after.length)
+                - (before == null
+                        ? 0L
+                        : write.key().length + behindCommit(before).remaining());
+    }
+
+    /** Throws if the entry cannot be decoded. */
+    public static void check(byte[] key, byte[] stored) {
+        name(key);
+        value(stored);
+    }
+
+    private static ByteWriter prefix(String namespace) {
+        return new ByteWriter(64).u8(Keys.LOCAL_STATE).text(namespace);
+    }
+
+    private static byte[] key(String namespace, String name) {
+        return prefix(namespace).text(name).toByteArray();
+    }
+
+    private static String name(byte[] key) {
+        ByteReader in = Keys.reader(key);
+        in.text();
+        String name = in.text();
+        in.expectEnd();
+        return name;
+    }
+
+    private static Value value(byte[] stored) {
+        ByteReader in = behindCommit(stored);
+        Value value = Cbor.read(in);
+        in.expectEnd();
+        return value;
+    }
+
+    private static ByteReader behindCommit(byte[] stored) {
+        ByteReader in = new ByteReader(stored);
+        in.varint();
+        return in;
+    }
+}

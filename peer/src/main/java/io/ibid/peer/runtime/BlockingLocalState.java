@@ -1,0 +1,73 @@
+package io.ibid.peer.runtime;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.thread.InFlight;
+import io.ibid.peer.runtime.thread.Loop;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link LocalState} of an open database. Any thread may read. A write blocks until it is durable, so the loop must not write here. */
+public final class BlockingLocalState {
+    private final LocalState state;
+    private final Loop loop;
+    private final InFlight calls;
+    private final Supplier<IbidException> closed;
+    private final Runnable refuseNesting;
+
+    BlockingLocalState(
+            LocalState state, Loop loop, InFlight calls, Supplier<IbidException> closed, Runnable refuseNesting) {
+        this.state = state;
+        this.loop = loop;
+        this.calls = calls;
+        this.closed = closed;
+        this.refuseNesting = refuseNesting;
+    }
+
+    /** The value, or null. */
+    public @Nullable Value get(String namespace, String name) {
+        return state.get(namespace, name);
+    }
+
+    /** A copy of the namespace's entries, by name. */
+    public SortedMap<String, Value> list(String namespace) {
+        return state.list(namespace);
+    }
+
+    public void put(String namespace, String name, Value value) {
+        update(new LocalState.Update().put(namespace, name, value));
+    }
+
+    public void remove(String namespace, String name) {
+        update(new LocalState.Update().remove(namespace, name));
+    }
+
+    /**
+     * Writes several entries atomically.
+     *
+     * @throws IbidException {@code validation/invalid} when the state would exceed its limit, {@code store/backend}, {@code store/closed}
+     */
+    public void update(LocalState.Update update) {
+        refuseNesting.run();
+        calls.enter(closed);
+        try {
+            CompletableFuture<Boolean> durable = new CompletableFuture<>();
+            loop.execute(() -> state.update(update, failure -> {
+                if (failure == null) {
+                    durable.complete(true);
+                } else {
+                    durable.completeExceptionally(failure);
+                }
+            }));
+            durable.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IbidException known ? known : e;
+        } finally {
+            calls.exit();
+        }
+    }
+}

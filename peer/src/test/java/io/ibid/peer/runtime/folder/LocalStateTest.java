@@ -1,0 +1,77 @@
+package io.ibid.peer.runtime.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.BlockingLocalState;
+import io.ibid.peer.runtime.OpenDatabase;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LocalStateTest {
+    private static final Value ONE = Value.of(1);
+    private static final Value TWO = Value.of("two");
+
+    @TempDir
+    private Path temporary;
+
+    @Test
+    void an_update_is_fsynced_and_readable_when_it_returns_and_makes_no_commit() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary, "t"))) {
+            BlockingLocalState state = database.localState();
+            state.put("keys", "gone", ONE);
+            long fsyncs = database.syncs();
+
+            state.update(new LocalState.Update()
+                    .put("keys", "long name", ONE)
+                    .put("keys", "z", ONE)
+                    .put("keys", "z", TWO)
+                    .put("key", "sz", ONE)
+                    .remove("keys", "gone"));
+
+            assertThat(database.syncs()).isGreaterThan(fsyncs);
+            assertThat(state.list("keys")).containsExactly(entry("long name", ONE), entry("z", TWO));
+            assertThat(state.get("key", "sz")).isEqualTo(ONE);
+            assertThat(state.get("keys", "gone")).isNull();
+            assertThat(database.publishedCommit()).isZero();
+        }
+    }
+
+    @Test
+    void entries_survive_a_new_store_id_and_a_salvage_which_drops_only_a_damaged_one() throws Exception {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary.resolve("first"), "t"))) {
+            database.localState().put("keys", "a", ONE);
+        }
+        Folders.copy(temporary.resolve("first"), temporary.resolve("copy"));
+        DatabaseOptions copy = DatabaseOptions.peer(temporary.resolve("copy"), "t");
+        try (OpenDatabase database = OpenDatabase.open(copy)) {
+            assertThat(database.localState().get("keys", "a")).isEqualTo(ONE);
+            assertThatThrownBy(() -> database.transaction(scope -> {
+                        database.localState().put("keys", "b", ONE);
+                        return 0;
+                    }))
+                    .hasMessageContaining("transaction");
+        }
+        assertThat(Inspection.run(copy)).isEmpty();
+
+        try (Storage storage = new RocksStorage(copy.directory().resolve("ditto_store"), Profile.SMALL)) {
+            Batch batch = new Batch();
+            batch.put(LocalStateTable.put("keys", "b", null).key(), new byte[1]);
+            storage.write(batch);
+        }
+        assertThat(Inspection.run(copy)).singleElement().asString().contains("local state");
+        assertThat(Salvage.run(copy.directory(), "t").losses()).hasSize(1);
+        try (OpenDatabase database = OpenDatabase.open(copy)) {
+            assertThat(database.localState().list("keys")).containsExactly(entry("a", ONE));
+        }
+    }
+}
