@@ -48,16 +48,19 @@ class ArchitectureTest {
         IMPORTS.put("index", List.of("query", "storage", "value", "env"));
         IMPORTS.put("store", List.of("index", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
-        IMPORTS.put("channel", List.of("store", "value", "env"));
-        IMPORTS.put("attachment", List.of("channel", "store", "value", "env"));
-        IMPORTS.put("sync", List.of("channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
-        IMPORTS.put("remote", List.of("channel", "value", "env"));
-        IMPORTS.put("mesh", List.of("channel", "value", "env"));
+        IMPORTS.put("auth", List.of("query", "value", "env"));
+        IMPORTS.put("channel", List.of("auth", "store", "value", "env"));
+        IMPORTS.put("attachment", List.of("auth", "channel", "store", "value", "env"));
+        IMPORTS.put(
+                "sync", List.of("auth", "channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
+        IMPORTS.put("remote", List.of("auth", "channel", "value", "env"));
+        IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
         IMPORTS.put(
                 "database",
                 List.of(
                         "attachment",
+                        "auth",
                         "channel",
                         "crdt",
                         "env",

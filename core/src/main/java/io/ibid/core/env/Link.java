@@ -1,7 +1,5 @@
 package io.ibid.core.env;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * One established, ordered, reliable stream of frames to one partner. A frame is what the transport length-prefixes: channel byte,
  * version and flags, messages. Loop only.
@@ -43,16 +41,15 @@ public interface Link {
     default void credentialRefused() {}
 
     /**
-     * Whether the partner is who its greeting says.
+     * Verifies that the remote peer is who its HELLO says, and decides what it may do. The core takes the server role from the result alone.
      *
-     * @param peerKey the public point that it names, compressed
-     * @param isServer whether it says to be a server
-     * @param credential what it shows
-     * @return why it is not let in; null when nothing speaks against it
+     * @param peerKey the compressed public point in its HELLO
+     * @param claimsServer whether its HELLO says that it is a server
+     * @param credential the credential in its HELLO
+     * @return the encoding of its {@code Grant}, whose package depends on this one
+     * @throws io.ibid.core.error.IbidException with the reason, which the remote peer is told, if it is rejected
      */
-    default @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
-        return null;
-    }
+    byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential);
 
     /** Bytes on the wire so far, headers and compression included. */
     long sentBytes();

@@ -3,6 +3,9 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -111,9 +114,12 @@ final class SocketWire implements Wire {
     }
 
     @Override
-    public @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
-        return provenKey == null || Arrays.equals(provenKey, peerKey)
-                ? null
-                : "the peer key in HELLO does not match the certificate of the connection";
+    public Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+        if (provenKey != null && !Arrays.equals(provenKey, peerKey)) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    "the peer key in HELLO does not match the certificate of the connection");
+        }
+        return Grant.unrestricted(claimsServer);
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.auth.Grant;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,12 @@ public interface Wire {
     /** The partner does not accept what {@link #credential} shows. Must not block. */
     default void credentialRefused() {}
 
-    /** Why the partner is not who its greeting says, see {@link io.ibid.core.env.Link#refusal}; null: nothing speaks against it. */
-    default @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
-        return null;
+    /**
+     * Verifies the remote peer's HELLO and returns its grant, as {@link io.ibid.core.env.Link#authenticate} describes.
+     *
+     * @throws io.ibid.core.error.IbidException with the reason, if the remote peer is rejected
+     */
+    default Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+        return Grant.unrestricted(claimsServer);
     }
 }

@@ -172,8 +172,8 @@ final class WireLink implements Link {
     }
 
     @Override
-    public @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
-        return wire.refusal(peerKey, isServer, credential);
+    public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+        return wire.authenticate(peerKey, claimsServer, credential).encode();
     }
 
     @Override

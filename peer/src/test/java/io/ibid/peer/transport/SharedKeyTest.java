@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.error.IbidException;
@@ -99,10 +100,10 @@ class SharedKeyTest {
         transport(two, GROUP).dial(listener.address().toString(), dialled);
         Link there = dialled.link();
         Link here = accepted.link();
-        assertThat(there.refusal(TestKeys.point(one), false, new byte[0])).isNull();
-        assertThat(here.refusal(TestKeys.point(two), false, new byte[0])).isNull();
-        assertThat(here.refusal(TestKeys.point(one), false, new byte[0]))
-                .isEqualTo("the peer key in HELLO does not match the certificate of the connection");
+        assertThat(there.authenticate(TestKeys.point(one), false, new byte[0])).isEqualTo(Grant.UNRESTRICTED.encode());
+        assertThat(here.authenticate(TestKeys.point(two), false, new byte[0])).isEqualTo(Grant.UNRESTRICTED.encode());
+        assertThatThrownBy(() -> here.authenticate(TestKeys.point(one), false, new byte[0]))
+                .hasMessage("the peer key in HELLO does not match the certificate of the connection");
         byte[] frame = new byte[100_000];
         frame[99_999] = 7;
         loop.execute(() -> there.send(frame, true));

@@ -9,7 +9,10 @@ import io.helidon.webserver.ServerConnectionException;
 import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.Wire;
 import java.io.EOFException;
 import java.io.IOException;
@@ -273,17 +276,19 @@ final class SyncSocket implements WsListener, Wire {
     }
 
     @Override
-    public @Nullable String refusal(byte[] peerKey, boolean isServer, byte[] credential) {
-        if (isServer) {
-            return "a peer that logged in as a device announced itself as a server";
+    public Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+        if (claimsServer) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "a peer that logged in as a device announced itself as a server");
         }
         Instant until = tokens.validUntil(
                 new String(credential, StandardCharsets.US_ASCII),
                 PeerKey.of(peerKey).toString());
         if (until == null) {
-            return "the login is missing, has expired or belongs to another device";
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "the login is missing, has expired or belongs to another device");
         }
         validUntil = until;
-        return null;
+        return Grant.UNRESTRICTED;
     }
 }

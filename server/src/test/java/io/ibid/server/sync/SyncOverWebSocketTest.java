@@ -7,6 +7,7 @@ import io.helidon.common.buffers.BufferData;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsSession;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -196,19 +197,20 @@ class SyncOverWebSocketTest {
         SyncSocket socket = new SyncSocket(tokens, clock, wire -> {});
         WsSession connection = (WsSession) Proxy.newProxyInstance(
                 WsSession.class.getClassLoader(), new Class<?>[] {WsSession.class}, (proxy, method, arguments) -> null);
-        assertThat(socket.refusal(key, false, new byte[0]))
-                .isEqualTo("the login is missing, has expired or belongs to another device");
-        assertThat(socket.refusal(PeerKey.parse(server.peerKey()).bytes(), false, login))
-                .isEqualTo("the login is missing, has expired or belongs to another device");
-        assertThat(socket.refusal(key, true, login))
-                .isEqualTo("a peer that logged in as a device announced itself as a server");
-        assertThat(socket.refusal(key, false, login)).isNull();
+        assertThatThrownBy(() -> socket.authenticate(key, false, new byte[0]))
+                .hasMessage("the login is missing, has expired or belongs to another device");
+        assertThatThrownBy(() ->
+                        socket.authenticate(PeerKey.parse(server.peerKey()).bytes(), false, login))
+                .hasMessage("the login is missing, has expired or belongs to another device");
+        assertThatThrownBy(() -> socket.authenticate(key, true, login))
+                .hasMessage("a peer that logged in as a device announced itself as a server");
+        assertThat(socket.authenticate(key, false, login)).isEqualTo(Grant.UNRESTRICTED);
         socket.onMessage(connection, BufferData.create(new byte[] {1, 2, 3}), true);
         assertThat(socket.read()).containsExactly(1, 2, 3);
         now[0] = now[0].plus(Duration.ofHours(2));
         socket.onMessage(connection, BufferData.create(new byte[] {1, 2, 3}), true);
         assertThatThrownBy(socket::read).isInstanceOf(IOException.class).hasMessage("the login has expired");
-        assertThat(socket.refusal(key, false, login)).contains("expired");
+        assertThatThrownBy(() -> socket.authenticate(key, false, login)).hasMessageContaining("expired");
     }
 
     /** The thread in which the web server reads a connection; ends when the test says so, or when it is interrupted. */

@@ -1,5 +1,6 @@
 package io.ibid.simulation.network;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import java.nio.charset.StandardCharsets;
@@ -313,6 +314,11 @@ public final class SimulatedNetwork {
         @Override
         public long queuedBytes() {
             return queued;
+        }
+
+        @Override
+        public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+            return Grant.unrestricted(claimsServer).encode();
         }
 
         @Override

@@ -1,18 +1,23 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 
 /**
- * A remote peer as its HELLO describes it. Immutable.
+ * A remote peer as its HELLO and its credential describe it. Immutable.
  *
+ * @param grant what the transport has verified
  * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
  * @param capabilities the capability bits of {@link Message.Hello}
  */
-public record RemotePeer(
-        PeerKey peerKey, StoreId storeId, boolean isServer, long tombstoneTtlHours, long capabilities) {
+public record RemotePeer(PeerKey peerKey, StoreId storeId, Grant grant, long tombstoneTtlHours, long capabilities) {
     private static final long HOUR_MS = 3_600_000;
+
+    public boolean isServer() {
+        return grant.isServer();
+    }
 
     /** Whether it reads compressed frames. */
     public boolean supportsLz4() {

@@ -1,9 +1,11 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SessionKey;
@@ -92,16 +94,21 @@ final class Handshake {
                     "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN
                             + " are required");
         }
-        String refusal = link.refusal(hello.peerKey(), hello.isServer(), hello.credential());
-        if (refusal != null) {
-            throw new ProtocolException(FaultCode.AUTH, refusal);
-        }
+
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
-                hello.isServer(),
+                authenticate(hello),
                 hello.tombstoneTtlHours(),
                 hello.capabilities());
+    }
+
+    private Grant authenticate(Message.Hello hello) {
+        try {
+            return Grant.decode(link.authenticate(hello.peerKey(), hello.isServer(), hello.credential()));
+        } catch (IbidException rejected) {
+            throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
+        }
     }
 
     SessionKey sessionKey(Message.Hello hello) {

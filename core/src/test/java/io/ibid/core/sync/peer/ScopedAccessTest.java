@@ -2,6 +2,7 @@ package io.ibid.core.sync.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -16,7 +17,8 @@ class ScopedAccessTest {
     private final ScopedAccess access = new ScopedAccess(Access.ALL, OWN, true);
 
     private static RemotePeer partner(boolean isServer) {
-        return new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), isServer, 0, 0);
+        return new RemotePeer(
+                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), Grant.unrestricted(isServer), 0, 0);
     }
 
     private static DocumentKey told(String peer) {

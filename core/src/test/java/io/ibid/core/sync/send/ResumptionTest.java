@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.TestStore;
@@ -29,7 +30,8 @@ class ResumptionTest {
 
     /** The reason of the RESET that a remote peer with this token gets; null for none. */
     private @Nullable Reason resetReason(StoreId storeId, long commit, int chain) {
-        RemotePeer remote = new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
+        RemotePeer remote =
+                new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, 0, 0);
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.checkToken(

@@ -3,6 +3,7 @@ package io.ibid.core.sync.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** An illegal move of our own is an {@link AssertionError}; only one of the remote peer is a {@link ProtocolException}. */
 class SendPhasesTest {
     private static final RemotePeer REMOTE =
-            new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), false, 0, 0);
+            new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, 0, 0);
 
     private final SendUnit unit = new SendUnit();
 

@@ -1,0 +1,68 @@
+package io.ibid.core.auth;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.StructRow;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.Printer;
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.SortedSet;
+
+/** A deterministic DQL condition over the fields of one struct, evaluated within the limits of a subscription. Immutable. */
+final class Condition {
+    private static final String ALIAS = "$subject";
+
+    private final SubscriptionQuery query;
+
+    /**
+     * @param fields the top-level fields that the condition may read
+     * @throws IbidException if the text is not such a condition; the message names the cause, and the caller names the text
+     */
+    Condition(String dql, Value.Struct arguments, List<String> fields) {
+        if (Parser.nestsDeeply(dql)) {
+            throw new IbidException(ErrorCode.VALIDATION, "it is nested deeper than " + Parser.SHALLOW + " levels");
+        }
+        Expression parsed = Parser.parseExpression(dql);
+        query = SubscriptionQuery.prepare(
+                "SELECT * FROM `" + ALIAS + "` WHERE " + Printer.print(parsed), StatementOptions.FLEXIBLE, arguments);
+        SortedSet<String> read = query.fields();
+        Trees.any(parsed, node -> {
+            if (node instanceof Expression.Names(int at, List<String> path)) {
+                String first = path.getFirst();
+                if (!fields.contains(first) && (read.contains(first) || first.equals("_id") || first.equals(ALIAS))) {
+                    throw new IbidException(
+                            ErrorCode.VALIDATION,
+                            "it reads the path " + String.join(".", path) + ", but may read only "
+                                    + String.join(" and ", fields) + ", or their parts");
+                }
+            }
+            return false;
+        });
+    }
+
+    /** Whether the condition is TRUE whatever the subject is. */
+    boolean holdsAlways() {
+        return query.isUnfiltered();
+    }
+
+    /** False also if the evaluation fails or exceeds its limits. */
+    boolean holdsFor(Value.Struct subject) {
+        return query.matches(StructRow.of(subject, query.typing()));
+    }
+
+    /** Equal for conditions that differ only in spelling. */
+    String canonicalText() {
+        return query.canonicalText();
+    }
+
+    /** The cause of a failure to compile, without a place in a text that the user never wrote. */
+    static String causeOf(IbidException failure) {
+        return failure instanceof QueryException query ? query.bareText() : String.valueOf(failure.getMessage());
+    }
+}

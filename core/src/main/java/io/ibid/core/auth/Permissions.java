@@ -1,0 +1,158 @@
+package io.ibid.core.auth;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a credential may read and write, decided by collection and {@code _id} alone. Immutable, and safe on any thread.
+ *
+ * <pre>{@code
+ * {"read":  {"everything": false, "queriesByCollection": {"orders": ["_id.shop == 'a'"]}},
+ *  "write": {"everything": false, "queriesByCollection": {"notes": ["true"]}},
+ *  "remoteQuery": false}
+ * }</pre>
+ */
+public final class Permissions {
+    /** The largest JSON text of permissions. */
+    public static final int JSON_BYTES_MAX = 64 << 10;
+
+    /** Reads and writes everything, and may run remote queries. */
+    public static final Permissions ALL = parse("""
+            {"read": {"everything": true, "queriesByCollection": {}},
+             "write": {"everything": true, "queriesByCollection": {}},
+             "remoteQuery": true}
+            """);
+
+    /** Allows nothing. */
+    public static final Permissions NONE = parse(Value.Struct.EMPTY);
+
+    private final Value.Struct value;
+    private final Rules read;
+    private final Rules write;
+    private final boolean remoteQuery;
+
+    private Permissions(Value.Struct value) {
+        requireKnown(value, "", List.of("read", "write", "remoteQuery", "qlVersion"));
+        Rules.Language language = Rules.Language.of(value.get("qlVersion"), "qlVersion", Rules.Language.EITHER);
+        this.value = value;
+        this.read = Rules.parse(value.get("read"), "read", language);
+        this.write = Rules.parse(value.get("write"), "write", language);
+        this.remoteQuery = flag(value.get("remoteQuery"), "remoteQuery");
+    }
+
+    /**
+     * Compiles permissions. What they omit is not allowed.
+     *
+     * @throws IbidException {@code validation/invalid}, naming the field, rule or path that is wrong
+     */
+    public static Permissions parse(Value.Struct value) {
+        int bytes = Json.write(value).getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > JSON_BYTES_MAX) {
+            throw invalid("their JSON has " + bytes + " bytes, and the limit is " + JSON_BYTES_MAX
+                    + "; use fewer or shorter rules");
+        }
+        return new Permissions(value);
+    }
+
+    /** As {@link #parse(Value.Struct)}, from JSON text. */
+    public static Permissions parse(String json) {
+        return parse(object(Json.parse(json), "the JSON text"));
+    }
+
+    static Value.Struct object(Value value, String path) {
+        if (value instanceof Value.Struct struct) {
+            return struct;
+        }
+        if (isAbsent(value)) {
+            return Value.Struct.EMPTY;
+        }
+        throw invalid(path + " must be an object");
+    }
+
+    static boolean flag(Value value, String path) {
+        if (!isAbsent(value) && !(value instanceof Value.Bool)) {
+            throw invalid(path + " must be true or false");
+        }
+        return value.equals(Value.TRUE);
+    }
+
+    static boolean isAbsent(Value value) {
+        return value instanceof Value.Missing || value instanceof Value.Null;
+    }
+
+    static void requireKnown(Value.Struct fields, String prefix, List<String> known) {
+        for (int i = 0; i < fields.size(); i++) {
+            if (!known.contains(fields.name(i))) {
+                throw invalid("unknown field " + prefix + fields.name(i) + "; expected " + String.join(", ", known));
+            }
+        }
+    }
+
+    static IbidException invalid(String cause) {
+        return new IbidException(ErrorCode.VALIDATION, "invalid permissions: " + cause);
+    }
+
+    /** What {@link #parse} was given. */
+    public Value.Struct toValue() {
+        return value;
+    }
+
+    public Rules read() {
+        return read;
+    }
+
+    public Rules write() {
+        return write;
+    }
+
+    public boolean mayRead(String collection, DocumentId id) {
+        return read.covers(collection, id);
+    }
+
+    public boolean mayWrite(String collection, DocumentId id) {
+        return write.covers(collection, id);
+    }
+
+    public boolean mayReadAll(String collection) {
+        return read.coversAll(collection);
+    }
+
+    /** False if no document of the collection can be read. */
+    public boolean mayReadSome(String collection) {
+        return read.coversSome(collection);
+    }
+
+    public boolean readsEverything() {
+        return read.coversEverything();
+    }
+
+    public boolean writesEverything() {
+        return write.coversEverything();
+    }
+
+    /** Whether the holder may run statements on devices through a server. */
+    public boolean remoteQuery() {
+        return remoteQuery;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Permissions that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return Json.write(value);
+    }
+}

@@ -1,0 +1,149 @@
+package io.ibid.core.auth;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.legacy.LegacyCondition;
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The documents that one half of {@link Permissions}, reading or writing, covers. Immutable. */
+public final class Rules {
+    /** The {@link #tag} of a collection that is not covered at all. */
+    public static final long TAG_NONE = 2;
+
+    private static final List<String> ID = List.of("_id");
+
+    private final boolean everything;
+    private final SortedMap<String, Entry> byCollection;
+
+    /** The rules of one collection, at least one. A document needs to satisfy only one of them. */
+    private record Entry(List<Condition> conditions, boolean coversAll, long tag) {
+        static Entry of(List<Condition> conditions) {
+            ByteWriter texts = new ByteWriter();
+            conditions.stream().map(Condition::canonicalText).sorted().forEach(texts::text);
+            long hash = new ByteReader(Sha256.digest().digest(texts.toByteArray())).fixed64();
+            return new Entry(conditions, conditions.stream().anyMatch(Condition::holdsAlways), hash >>> 2 | 4);
+        }
+    }
+
+    /** The language of the rules, as {@code qlVersion} states it. */
+    enum Language {
+        LEGACY,
+        DQL,
+        /** The legacy language if the rule parses in it, otherwise DQL. */
+        EITHER;
+
+        static Language of(Value qlVersion, String path, Language unstated) {
+            if (Permissions.isAbsent(qlVersion)) {
+                return unstated;
+            }
+            if (qlVersion instanceof Value.Int(long version) && (version == 0 || version == 1)) {
+                return version == 0 ? LEGACY : DQL;
+            }
+            throw Permissions.invalid(path + " must be 0 (legacy query language) or 1 (DQL)");
+        }
+
+        String toDql(String rule) {
+            try {
+                return this == DQL ? rule : LegacyCondition.toDql(rule, Value.Struct.EMPTY, "");
+            } catch (QueryException notLegacy) {
+                if (this == LEGACY) {
+                    throw notLegacy;
+                }
+                return rule;
+            }
+        }
+    }
+
+    private Rules(boolean everything, SortedMap<String, Entry> byCollection) {
+        this.everything = everything;
+        this.byCollection = byCollection;
+    }
+
+    /** @param path {@code read} or {@code write}, for errors */
+    static Rules parse(Value value, String path, Language unstated) {
+        Value.Struct fields = Permissions.object(value, path);
+        Permissions.requireKnown(fields, path + ".", List.of("everything", "queriesByCollection", "qlVersion"));
+        Language language = Language.of(fields.get("qlVersion"), path + ".qlVersion", unstated);
+        Value.Struct queries = Permissions.object(fields.get("queriesByCollection"), path + ".queriesByCollection");
+        SortedMap<String, Entry> byCollection = new TreeMap<>();
+        for (int i = 0; i < queries.size(); i++) {
+            String at = path + ".queriesByCollection." + queries.name(i);
+            if (!(queries.value(i) instanceof Value.Array(List<Value> rules))) {
+                throw Permissions.invalid(at + " must be an array of rules, such as [\"true\"]");
+            }
+            if (!rules.isEmpty()) {
+                byCollection.put(
+                        queries.name(i),
+                        Entry.of(rules.stream()
+                                .map(rule -> compile(rule, at, language))
+                                .toList()));
+            }
+        }
+        return new Rules(Permissions.flag(fields.get("everything"), path + ".everything"), byCollection);
+    }
+
+    private static Condition compile(Value rule, String path, Language language) {
+        if (!(rule instanceof Value.Text(String text))) {
+            throw Permissions.invalid(path + " must hold strings, not " + Json.write(rule));
+        }
+        try {
+            return new Condition(language.toDql(text), Value.Struct.EMPTY, ID);
+        } catch (IbidException e) {
+            throw Permissions.invalid("the rule " + Json.write(rule) + " in " + path + ": " + Condition.causeOf(e));
+        }
+    }
+
+    /** Whether every document of every collection is covered. */
+    public boolean coversEverything() {
+        return everything;
+    }
+
+    /** Whether a rule holds for the id. A rule that fails to evaluate does not hold. */
+    public boolean covers(String collection, DocumentId id) {
+        if (everything) {
+            return true;
+        }
+        Entry entry = byCollection.get(collection);
+        if (entry == null || entry.coversAll()) {
+            return entry != null;
+        }
+        Value.Struct subject = Value.Struct.ofSorted(new String[] {"_id"}, new Value[] {id.value()});
+        for (Condition condition : entry.conditions()) {
+            if (condition.holdsFor(subject)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public boolean coversAll(String collection) {
+        Entry entry = byCollection.get(collection);
+        return everything || (entry != null && entry.coversAll());
+    }
+
+    /** False if no document of the collection can be covered. */
+    public boolean coversSome(String collection) {
+        return everything || byCollection.containsKey(collection);
+    }
+
+    /** The collections that have rules. */
+    public Set<String> collections() {
+        return Collections.unmodifiableSet(byCollection.keySet());
+    }
+
+    /** Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger hash. */
+    public long tag(String collection) {
+        Entry entry = byCollection.get(collection);
+        return coversAll(collection) ? 0 : entry == null ? TAG_NONE : entry.tag();
+    }
+}

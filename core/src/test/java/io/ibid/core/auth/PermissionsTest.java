@@ -1,0 +1,138 @@
+package io.ibid.core.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Signatures;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PermissionsTest {
+    private static final DocumentId OF_A = DocumentId.of(Json.parse("{\"shop\":\"a\",\"n\":1}"));
+    private static final DocumentId OF_B = DocumentId.of(Json.parse("{\"shop\":\"b\",\"n\":1}"));
+
+    private static Permissions reading(String... rules) {
+        Value list = new Value.Array(Arrays.stream(rules).<Value>map(Value::of).toList());
+        return Permissions.parse("{\"read\":{\"queriesByCollection\":{\"orders\":" + Json.write(list) + "}}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "_id.shop == 'a'",
+                "_id['shop'] == \"a\" || _id.n > 5",
+                "contains(['a', 'c'], _id.shop) && !(_id.n == 2)",
+                "regex(_id.shop, '^a$')",
+                "_id.shop = 'a' AND _id.n IN (1, 2) -- a comment",
+                "_id.shop || 'x' = 'ax'",
+                "ANY s IN ['a'] SATISFIES s = _id.shop END"
+            })
+    void a_rule_in_either_language_selects_by_id(String rule) {
+        Permissions permissions = reading(rule);
+        assertThat(permissions.mayRead("orders", OF_A)).isTrue();
+        assertThat(permissions.mayRead("orders", OF_B)).isFalse();
+        assertThat(permissions.mayRead("orders", DocumentId.of(Value.of("a")))).isFalse();
+        assertThat(permissions.mayRead("other", OF_A)).isFalse();
+        assertThat(permissions.mayWrite("orders", OF_A)).isFalse();
+        assertThat(permissions.mayReadAll("orders")).isFalse();
+    }
+
+    @Test
+    void one_rule_of_a_collection_suffices() {
+        assertThat(reading("_id.shop == 'a'", "_id.shop == 'b'").mayRead("orders", OF_B))
+                .isTrue();
+        assertThat(reading("false", "true").mayReadAll("orders")).isTrue();
+        assertThat(reading().mayReadSome("orders")).isFalse();
+    }
+
+    @Test
+    void a_rule_that_fails_to_evaluate_denies() {
+        assertThat(reading("NOT regexp_like('x', _id)").mayRead("orders", DocumentId.of(Value.of("("))))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            quoteCharacter = '"',
+            value = {
+                "owner.name == 'a' # the path owner.name",
+                "_id.shop = 'a' OR shop = 'a' # the path shop",
+                "`$subject` IS NOT NULL # the path $subject",
+                "_id.n < clock() # clock()",
+                "_id.shop == $args.shop # _id.shop == $args.shop",
+                "true LIMIT 1 # true LIMIT 1",
+                "_id.shop == # read.queriesByCollection.orders"
+            })
+    void a_bad_rule_is_named(String rule, String expected) {
+        assertThatThrownBy(() -> reading(rule))
+                .hasMessageStartingWith("invalid permissions")
+                .hasMessageContaining(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            value = {
+                "{\"raed\":{}} # unknown field raed",
+                "{\"read\":true} # read must be an object",
+                "{\"write\":{\"everything\":\"true\"}} # write.everything must be true or false",
+                "{\"read\":{\"queriesByCollection\":{\"a\":\"true\"}}} # must be an array",
+                "{\"read\":{\"queriesByCollection\":{\"a\":[true]}}} # must hold strings",
+                "{\"qlVersion\":2} # qlVersion must be",
+                "{\"qlVersion\":0,\"read\":{\"queriesByCollection\":{\"a\":[\"_id IN (1)\"]}}} # the rule",
+                "{\"read\":{\"qlVersion\":1,\"queriesByCollection\":{\"a\":[\"_id > 1 && true\"]}}} # the rule"
+            })
+    void a_bad_field_is_named(String json, String expected) {
+        assertThatThrownBy(() -> Permissions.parse(json)).hasMessageContaining(expected);
+    }
+
+    @Test
+    void size_and_nesting_are_limited() {
+        assertThat(reading("_id == '" + "x".repeat(65_000) + "'").mayReadSome("orders"))
+                .isTrue();
+        assertThatThrownBy(() -> reading("_id == '" + "x".repeat(65_536) + "'"))
+                .hasMessageContaining("the limit is 65536");
+        assertThatThrownBy(() -> reading("(".repeat(20_000) + "true" + ")".repeat(20_000)))
+                .hasMessageContaining("nested");
+    }
+
+    @Test
+    void a_grant_survives_its_encoding() {
+        Grant grant = new Grant("ann", reading("_id.shop == 'a'"), (Value.Struct) Json.parse("{\"r\":1}"), false, 5, 9);
+        for (Grant each : List.of(grant, Grant.SERVER, Grant.UNRESTRICTED)) {
+            assertThat(Grant.decode(each.encode())).isEqualTo(each);
+        }
+    }
+
+    @Test
+    void a_revocation_matches_only_logins_before_it() {
+        Value.Struct clerk = (Value.Struct) Json.parse("{\"role\":\"clerk\"}");
+        Revocation revocation = Revocation.decode(Revocation.create(
+                        "userID = 'ann' OR identityServiceMetadata.role = :role",
+                        clerk,
+                        "",
+                        100,
+                        signed -> new byte[Signatures.BYTES])
+                .encode());
+        assertThat(revocation.matches(new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 100, 900)))
+                .isTrue();
+        assertThat(revocation.matches(new Grant("bob", Permissions.ALL, clerk, false, 99, 900)))
+                .isTrue();
+        assertThat(revocation.matches(new Grant("ann", Permissions.ALL, clerk, false, 101, 900)))
+                .isFalse();
+        assertThat(revocation.matches(new Grant("ann", Permissions.ALL, clerk, true, 99, 900)))
+                .isFalse();
+        assertThat(revocation.matches(new Grant("bob", Permissions.ALL, Value.Struct.EMPTY, false, 99, 900)))
+                .isFalse();
+        assertThatThrownBy(() -> Revocation.create("userId = 'ann'", clerk, "", 1, signed -> signed))
+                .hasMessageContaining("the path userId");
+    }
+}
