@@ -1,8 +1,11 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.value.Sha256;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -27,6 +30,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -152,6 +157,39 @@ public final class CertificateAuthority {
             return signature.sign();
         } catch (GeneralSecurityException e) {
             throw failed("sign", e);
+        }
+    }
+
+    /**
+     * Issues the certificate with which a peer proves its grant to other peers. It is valid as long as the grant is. Its key usage is
+     * client authentication alone, so that no HTTPS client that trusts this authority takes a device for a web server.
+     *
+     * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a point of P-256
+     */
+    public PeerCredential issue(PeerKey peer, Grant grant) {
+        byte[] encoded = grant.encode();
+        if (encoded.length > Limits.CREDENTIAL_BYTES_MAX) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "cannot issue a certificate: user id, permissions and identityServiceMetadata take "
+                            + encoded.length + " bytes, and at most " + Limits.CREDENTIAL_BYTES_MAX + " are allowed");
+        }
+        ECPublicKey key = PublicPoint.key(peer.bytes(), (ECPublicKey) certificate.getPublicKey());
+        Instant from = Instant.ofEpochMilli(grant.issuedAtMs());
+        Instant until = Instant.ofEpochMilli(Math.min(grant.expiresAtMs(), NEVER.toEpochMilli()));
+        X500Name subject = new X500NameBuilder()
+                .addRDN(BCStyle.O, databaseId)
+                .addRDN(BCStyle.CN, peer.toString())
+                .build();
+        try {
+            X509v3CertificateBuilder builder = leaf(subject, key, from, until, KeyPurposeId.id_kp_clientAuth)
+                    .addExtension(
+                            new ASN1ObjectIdentifier(PeerCredential.GRANT_HASH_OID),
+                            false,
+                            new DEROctetString(Sha256.digest().digest(encoded)));
+            return new PeerCredential(signed(builder, privateKey), grant, certificate);
+        } catch (IOException | GeneralSecurityException e) {
+            throw failed("issue a certificate for " + peer, e);
         }
     }
 
