@@ -43,6 +43,9 @@
     <bytebuddy>1.18.3</bytebuddy>
     <errorprone>2.49.0</errorprone>
     <fastcsv>4.4.0</fastcsv>
+    <snakeyaml>3.2</snakeyaml>
+    <micrometer>1.18.0</micrometer>
+    <prometheus>1.10.0</prometheus>
     <helidon>4.5.0</helidon>
     <jackson>2.20.1</jackson>
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
@@ -99,6 +102,13 @@
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv}</version></dependency>
+      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml}</version></dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer}</version>
+        <!-- /metrics is served as text, which needs no protobuf. -->
+        <exclusions><exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite}</version></dependency>

@@ -20,6 +20,7 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

@@ -174,6 +174,11 @@ public final class WritePath implements Writer {
         }
     }
 
+    /** Any thread. Whether {@link #makeReadOnly} was called. */
+    public boolean isReadOnly() {
+        return readOnlyCause != null;
+    }
+
     TransactionWatch watch() {
         return watch;
     }

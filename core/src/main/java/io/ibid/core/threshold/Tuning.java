@@ -40,6 +40,7 @@ public final class Tuning {
         List<Threshold> all = new ArrayList<>();
         all.addAll(List.of(ChannelThreshold.values()));
         all.addAll(List.of(DiskThreshold.values()));
+        all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(QueryThreshold.values()));
         all.addAll(List.of(SdkThreshold.values()));
         all.addAll(List.of(ServerThreshold.values()));

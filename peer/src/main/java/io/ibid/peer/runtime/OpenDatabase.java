@@ -316,6 +316,17 @@ public final class OpenDatabase implements AutoCloseable {
         return directory.durable().syncs();
     }
 
+    /** @throws IbidException {@code store/closed} */
+    public DatabaseStatistics statistics() {
+        checkOpen();
+        return DatabaseStatistics.of(database, syncs());
+    }
+
+    /** Whether the database rejects all writes until it is opened again, because its storage has failed. */
+    public boolean isReadOnly() {
+        return database.writer().isReadOnly();
+    }
+
     public boolean isClosed() {
         return calls.isClosed();
     }

@@ -9,7 +9,6 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -106,25 +104,8 @@ final class SystemInfo implements SystemCollection {
         }
     }
 
-    /** Files come and go while this counts; what has gone counts nothing. */
-    private static long bytes(Path root) {
-        if (!Files.isDirectory(root)) {
-            return 0;
-        }
-        try (Stream<Path> walk = Files.walk(root)) {
-            return walk.mapToLong(SystemInfo::fileBytes).sum();
-        } catch (IOException | UncheckedIOException e) {
-            LOG.debug("{} changed while its size was being measured", root, e);
-            return 0;
-        }
-    }
-
-    private static long fileBytes(Path file) {
-        try {
-            return Files.isRegularFile(file) ? Files.size(file) : 0;
-        } catch (IOException e) {
-            return 0;
-        }
+    private static long bytes(Path folder) {
+        return DiskUsage.of(folder).bytes();
     }
 
     private void replication(Rows rows, Source source) {

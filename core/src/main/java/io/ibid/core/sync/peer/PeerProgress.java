@@ -146,6 +146,7 @@ public final class PeerProgress {
     public void onSessionClosed(Link link, List<LanePosition> lanes, long lastContentMs) {
         sentBytes += link.sentBytes();
         receivedBytes += link.receivedBytes();
+        registry.traffic().countClosed(link);
         lastLanes = lanes;
         lastReceivedMs = Math.max(lastReceivedMs, lastContentMs);
         markSeen();

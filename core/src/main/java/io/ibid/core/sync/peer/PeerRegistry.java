@@ -43,6 +43,7 @@ public final class PeerRegistry {
     private final CoalescingTimer setAsideSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
     private final SetAsideIndex setAside = new SetAsideIndex();
+    private final Traffic traffic = new Traffic();
 
     /** Whether a server has expired. Never reset, because tombstones could then be purged that no server has received. */
     private boolean hadServer;
@@ -101,6 +102,10 @@ public final class PeerRegistry {
     /** In the order of their keys. */
     public Collection<PeerProgress> all() {
         return Collections.unmodifiableCollection(byKey.values());
+    }
+
+    public Traffic traffic() {
+        return traffic;
     }
 
     /** Any thread. */

@@ -34,6 +34,7 @@ final class StagedUnit implements IncomingUnit {
     private final Refusals refusals = new Refusals();
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
     private int causalGaps;
+    private int acceptedChanges;
 
     /**
      * @param unconfirmedEvictions evicted documents of which the sender did not know yet at its CUT
@@ -85,6 +86,7 @@ final class StagedUnit implements IncomingUnit {
         Proposal proposal = head.unit(this, refusals);
         if (proposal instanceof Change.Unit change) {
             causalGaps = change.late();
+            acceptedChanges = change.accepted().cardinality();
             if (!change.makesCommit()) {
                 collectStale(change.behind());
             }
@@ -117,6 +119,10 @@ final class StagedUnit implements IncomingUnit {
     /** How many documents arrived after a visible change that depends on them. */
     int causalGaps() {
         return causalGaps;
+    }
+
+    int acceptedChanges() {
+        return acceptedChanges;
     }
 
     Refusals refusals() {

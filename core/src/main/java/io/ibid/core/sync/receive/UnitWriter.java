@@ -57,6 +57,7 @@ final class UnitWriter {
             if (decided instanceof Decided.Committed) {
                 lastCommitWallMs = context.wallMs();
                 causalGaps += unit.causalGaps();
+                context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
             }
             if (isApplied(decided)) {
                 setAside.report(unit.refusals(), unit.report());

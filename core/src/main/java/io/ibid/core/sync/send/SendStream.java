@@ -141,6 +141,7 @@ final class SendStream {
         }
         documentsSinceCut++;
         context.statistics().countSentDocument();
+        context.host().peers().traffic().countSentDocument();
         context.setAside().onSent(key, number);
         return true;
     }

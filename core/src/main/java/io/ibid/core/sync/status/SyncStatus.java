@@ -36,7 +36,8 @@ public final class SyncStatus {
             List<PeerStatus> peers,
             List<AddressStatus> addresses,
             List<SubscriptionStatus> subscriptions,
-            SortedMap<String, Long> causalGaps) {}
+            SortedMap<String, Long> causalGaps,
+            SyncTotals totals) {}
 
     private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source) implements SystemCollection {
         @Override
@@ -50,7 +51,8 @@ public final class SyncStatus {
     private final CoalescingTimer refreshTimer;
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
-    private volatile Snapshot snapshot = new Snapshot(List.of(), List.of(), List.of(), Collections.emptySortedMap());
+    private volatile Snapshot snapshot =
+            new Snapshot(List.of(), List.of(), List.of(), Collections.emptySortedMap(), SyncTotals.NONE);
     private volatile boolean usesMilliseconds;
 
     /** @param statements the options with which inserted subscriptions are parsed */
@@ -89,7 +91,8 @@ public final class SyncStatus {
                 host.subscriptions().queries().stream()
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
-                Collections.unmodifiableSortedMap(gaps));
+                Collections.unmodifiableSortedMap(gaps),
+                SyncTotals.of(host.peers().traffic(), connections.all()));
     }
 
     /** Sets the unit of the times in {@code system:data_sync_info}: milliseconds, or else seconds. */
@@ -100,6 +103,10 @@ public final class SyncStatus {
     /** By collection, how many documents the open sessions have withheld from remote peers or refused from them. */
     public SortedMap<String, Long> causalGaps() {
         return snapshot.causalGaps();
+    }
+
+    public SyncTotals totals() {
+        return snapshot.totals();
     }
 
     public SystemCollection degradations() {

@@ -1,0 +1,247 @@
+package io.ibid.cli.config;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.core.error.NearestName;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.ComposerException;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/**
+ * Reads the settings of a configuration file. It works on YAML's node tree, which has line numbers and keeps each scalar as it was
+ * written: the token {@code 007} stays {@code 007}. Errors never quote a line of the file, because the line may hold a secret.
+ */
+final class YamlFile {
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
+    private static final String QUOTING_HINT = "put a value that contains special characters in quotes";
+
+    private final Path file;
+    private final Map<String, Key> keys;
+    private final Map<String, String> environment;
+
+    YamlFile(Path file, Map<String, Key> keys, Map<String, String> environment) {
+        this.file = file;
+        this.keys = keys;
+        this.environment = environment;
+    }
+
+    /** @throws CommandFailure naming the file and the line */
+    List<Setting> read() {
+        try {
+            List<Setting> settings = new ArrayList<>();
+            Node root = compose(SmallFile.read(file)).orElse(null);
+            if (root instanceof MappingNode mapping) {
+                entries(mapping).forEach((name, entry) -> settings.addAll(settings(key(name, entry), entry)));
+            } else if (root != null && !isNull(root)) {
+                throw refusal(root, "expected lines of the form 'key: value'");
+            }
+            return settings;
+        } catch (IOException unreadable) {
+            throw CommandFailure.usage("--config " + file + " cannot be read: " + FileErrors.reason(unreadable));
+        } catch (StackOverflowError tooDeep) { // the YAML library has no limit on depth
+            throw CommandFailure.usage(file + ": lists and mappings are nested too deeply");
+        }
+    }
+
+    private Optional<Node> compose(String text) {
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new CoreSchema())
+                .setMaxAliasesForCollections(0) // they can form cycles, or grow exponentially
+                .build();
+        try {
+            return new Compose(settings).composeString(text);
+        } catch (MarkedYamlEngineException malformed) {
+            throw CommandFailure.usage(place(malformed.getProblemMark()) + ": invalid YAML: " + describe(malformed));
+        } catch (ReaderException malformed) {
+            long line = 1
+                    + text.codePoints()
+                            .limit(malformed.getPosition())
+                            .filter(c -> c == '\n')
+                            .count();
+            throw CommandFailure.usage(file + ", line " + line + ": invalid YAML: control characters are not allowed");
+        } catch (YamlEngineException malformed) {
+            throw CommandFailure.usage(file + ": invalid YAML: " + malformed.getMessage());
+        }
+    }
+
+    private static String describe(MarkedYamlEngineException malformed) {
+        String problem = malformed.getProblem();
+        if (problem.contains("(TAB)")) {
+            return "indent with spaces, not with tabs";
+        }
+        if (problem.contains("undefined alias") || problem.contains("tag handle")) { // these quote the value
+            return QUOTING_HINT;
+        }
+        if (malformed instanceof ComposerException) {
+            return "the file must hold a single document";
+        }
+        String start = malformed
+                .getContextMark()
+                .map(mark -> " " + malformed.getContext() + " that begins in line " + (mark.getLine() + 1))
+                .orElse("");
+        return problem + start + "; check the indentation, and " + QUOTING_HINT;
+    }
+
+    private Map<String, NodeTuple> entries(MappingNode mapping) {
+        Map<String, NodeTuple> entries = new LinkedHashMap<>();
+        for (NodeTuple entry : mapping.getValue()) {
+            if (!(entry.getKeyNode() instanceof ScalarNode name)) {
+                throw refusal(entry.getKeyNode(), "a key must be text; " + QUOTING_HINT);
+            }
+            NodeTuple first = entries.put(name.getValue(), entry);
+            if (first != null) {
+                throw refusal(
+                        name,
+                        "duplicate key '" + name.getValue() + "', which is already set in line "
+                                + line(first.getKeyNode().getStartMark()));
+            }
+        }
+        return entries;
+    }
+
+    private Key key(String name, NodeTuple entry) {
+        Key key = keys.get(name);
+        if (key != null) {
+            return key;
+        }
+        // A section such as "tls:" with "cert:" below it stands for "tls-cert".
+        String meant = entry.getValueNode() instanceof MappingNode section
+                ? entries(section).keySet().stream()
+                        .map(inner -> name + "-" + inner)
+                        .filter(keys::containsKey)
+                        .findFirst()
+                        .orElse(name)
+                : name;
+        String nearest = NearestName.typo(meant, keys.keySet());
+        nearest = nearest.isEmpty() ? NearestName.resembling(meant, keys.keySet()) : nearest;
+        nearest = nearest.isEmpty() ? NearestName.of(meant, keys.keySet()) : nearest;
+        String shown = name.split("[=:]", 2)[0]; // what follows is a value
+        throw refusal(entry.getKeyNode(), "unknown key '" + shown + "'; the nearest known key is '" + nearest + "'");
+    }
+
+    private List<Setting> settings(Key key, NodeTuple entry) {
+        Node node = entry.getValueNode();
+        if (key.isRepeatable() && isNull(node)) {
+            return List.of();
+        }
+        if (key.isRepeatable() && node instanceof SequenceNode list) {
+            return list.getValue().stream()
+                    .map(item -> new Setting(key, text(key, item), place(item.getStartMark())))
+                    .toList();
+        }
+        if (key.isMapping() && node instanceof MappingNode mapping) {
+            return entries(mapping).entrySet().stream()
+                    .map(item -> new Setting(
+                            key,
+                            item.getKey() + "=" + text(key, item.getValue().getValueNode()),
+                            place(item.getValue().getKeyNode().getStartMark())))
+                    .toList();
+        }
+        return List.of(
+                new Setting(key, text(key, node), place(entry.getKeyNode().getStartMark())));
+    }
+
+    /** The value as a flag would give it. */
+    private String text(Key key, Node node) {
+        if (!(node instanceof ScalarNode scalar)) {
+            if (key.isRepeatable() && key.acceptsJson()) {
+                return Json.write(value(node));
+            }
+            throw refusal(
+                    node,
+                    key.name() + " takes " + (key.isRepeatable() ? "a list of plain values" : "a single value")
+                            + ", not a " + (node instanceof MappingNode ? "mapping" : "list here"));
+        }
+        if (scalar.getValue().isEmpty() || (isNull(scalar) && !key.isMapping())) {
+            throw refusal(node, key.name() + " has no value; remove the key to use its default, or " + QUOTING_HINT);
+        }
+        String text = expand(scalar);
+        try {
+            return key.isPath() ? file.toAbsolutePath().resolveSibling(text).toString() : text;
+        } catch (InvalidPathException malformed) {
+            throw refusal(node, key.name() + " is not a path: " + malformed.getReason());
+        }
+    }
+
+    /** Replaces a value that consists of {@code ${NAME}} by that environment variable. */
+    private String expand(ScalarNode scalar) {
+        if (!scalar.getTag().getValue().startsWith(Tag.PREFIX)
+                && !scalar.getTag().equals(Tag.ENV_TAG)) {
+            throw refusal(scalar, "YAML tags are not supported; " + QUOTING_HINT);
+        }
+        Matcher reference = VARIABLE.matcher(scalar.getValue());
+        if (!reference.matches()) {
+            return scalar.getValue();
+        }
+        String value = environment.getOrDefault(reference.group(1), "");
+        if (value.isEmpty()) {
+            throw refusal(scalar, "the environment variable " + reference.group(1) + " is not set");
+        }
+        return value;
+    }
+
+    private Value value(Node node) {
+        if (node instanceof MappingNode mapping) {
+            Value.Struct.Builder fields = Value.Struct.builder();
+            entries(mapping).forEach((name, entry) -> fields.put(name, value(entry.getValueNode())));
+            return fields.build();
+        }
+        if (node instanceof SequenceNode list) {
+            return new Value.Array(list.getValue().stream().map(this::value).toList());
+        }
+        ScalarNode scalar = (ScalarNode) node;
+        if (isNull(scalar)) {
+            return Value.NULL;
+        }
+        if (!Set.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(scalar.getTag())) {
+            return Value.of(expand(scalar));
+        }
+        try {
+            return Json.parse(scalar.getValue().toLowerCase(Locale.ROOT));
+        } catch (MalformedException notJson) {
+            throw refusal(node, "the value is ambiguous; write a plain decimal number, or put text in quotes");
+        }
+    }
+
+    private static boolean isNull(Node node) {
+        return node.getTag().equals(Tag.NULL);
+    }
+
+    private CommandFailure refusal(Node node, String problem) {
+        return CommandFailure.usage(place(node.getStartMark()) + ": " + problem);
+    }
+
+    private String place(Optional<Mark> mark) {
+        return file + ", line " + line(mark);
+    }
+
+    private static int line(Optional<Mark> mark) {
+        return mark.map(Mark::getLine).orElse(0) + 1;
+    }
+}

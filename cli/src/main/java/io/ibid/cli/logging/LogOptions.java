@@ -1,0 +1,58 @@
+package io.ibid.cli.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import java.io.PrintWriter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The options of {@code serve} and {@code peer} for the log on stderr. */
+public final class LogOptions {
+    enum Format {
+        TEXT,
+        JSON
+    }
+
+    enum Verbosity {
+        ERROR,
+        WARN,
+        INFO,
+        DEBUG
+    }
+
+    @Option(
+            names = "--log-format",
+            paramLabel = "text|json",
+            description = "Format of the log on stderr; json writes one object per line. Default: text.")
+    private Format format = Format.TEXT;
+
+    @Option(
+            names = "--log-level",
+            paramLabel = "LEVEL",
+            description = "The least severe messages that are logged: error, warn, info or debug. Default: warn.")
+    private @Nullable Verbosity level;
+
+    /** Configures the log of this process, and with JSON also the command's own messages. */
+    public void apply(CommandLine command) {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        if (level != null) {
+            // Libraries stay at INFO: at DEBUG the web server logs request headers, which hold API keys.
+            root.setLevel(level == Verbosity.DEBUG ? Level.INFO : Level.toLevel(level.name()));
+            context.getLogger("io.ibid").setLevel(Level.toLevel(level.name()));
+        }
+        if (format == Format.JSON) {
+            if (root.getAppender("stderr") instanceof OutputStreamAppender<ILoggingEvent> stderr
+                    && stderr.getEncoder() instanceof LayoutWrappingEncoder<ILoggingEvent> encoder) {
+                encoder.setLayout(new JsonLayout());
+            }
+            command.setErr(new PrintWriter(new JsonLineWriter(command.getErr()), true));
+        }
+    }
+}
