@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Which database a command works on: a folder of this machine, or a server or peer that answers HTTP. */
@@ -22,17 +23,8 @@ final class DatabaseChoice {
             description = "A local data folder. No other process may have the database open.")
     private @Nullable String data;
 
-    @Option(
-            names = "--url",
-            paramLabel = "URL",
-            description = "The URL of a running server or peer, such as http://127.0.0.1:4080.")
-    private @Nullable String url;
-
-    @Option(
-            names = "--api-key",
-            paramLabel = "KEY",
-            description = "The API key for --url. Default: the environment variable IBID_API_KEY.")
-    private @Nullable String apiKey;
+    @Mixin
+    private ServerChoice server = new ServerChoice();
 
     @Option(
             names = "--database",
@@ -83,7 +75,7 @@ final class DatabaseChoice {
 
     /** Opens the server or peer at the URL; a folder that nobody serves is an error. */
     StatementClient openServed() {
-        if (url == null) {
+        if (!server.hasUrl()) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
         return open();
@@ -104,16 +96,16 @@ final class DatabaseChoice {
 
     /** The folder of the database, null when the options name a URL. */
     private @Nullable Path folder() {
-        if (data == null && url == null) {
+        if (data == null && !server.hasUrl()) {
             throw CommandFailure.usage("name a database with --data DIR or with --url URL");
         }
         if (data == null) {
             return null;
         }
-        if (url != null) {
+        if (server.hasUrl()) {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
-        if (apiKey != null) {
+        if (server.hasApiKey()) {
             throw CommandFailure.usage("--api-key can only be used with --url");
         }
         return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
@@ -125,7 +117,6 @@ final class DatabaseChoice {
     }
 
     private StatementClient http() {
-        String key = apiKey == null ? System.getenv("IBID_API_KEY") : apiKey;
-        return new HttpStatementClient(String.valueOf(url), database, key);
+        return new HttpStatementClient(server.connect(database));
     }
 }

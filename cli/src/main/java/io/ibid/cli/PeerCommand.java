@@ -112,7 +112,7 @@ final class PeerCommand implements Callable<Integer> {
                 database, spec.commandLine().getOut(), spec.commandLine().getErr())) {
             subscribe.forEach(process::subscribe);
             if (httpAddress != null) {
-                process.http(httpAddress, options.apiKey(), null);
+                process.http(options.http(httpAddress));
             }
             servers.forEach(server -> process.logIn(server, devToken));
             process.sync(listeners, connect);

@@ -2,6 +2,7 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.server.ServerOptions;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,8 @@ final class ServeCommand implements Callable<Integer> {
             description = "Address to listen on for peers; port 0 picks a free port. Default: 127.0.0.1:4040.")
     private String peer;
 
-    @Option(
-            names = "--dev-token",
-            paramLabel = "T",
-            description =
-                    "Development token that devices must present to log in and sync over the HTTP port. Default: any token is accepted.")
-    private @Nullable String devToken;
+    @Mixin
+    private LoginOptions logins = new LoginOptions();
 
     @Option(names = "--config", paramLabel = "FILE", description = "Not supported in this version.")
     private @Nullable String config;
@@ -57,12 +54,13 @@ final class ServeCommand implements Callable<Integer> {
         if (config != null) {
             throw CommandFailure.usage("--config is not supported in this version; use the command-line options");
         }
-        Address httpAddress = Address.of("--http", http);
+        ServerOptions server = options.http(Address.of("--http", http));
+        logins.configure(server);
         Address peerAddress = Address.of("--peer", peer);
         DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
         try (ServingProcess process = new ServingProcess(
                 database, spec.commandLine().getOut(), spec.commandLine().getErr())) {
-            process.http(httpAddress, options.apiKey(), devToken);
+            process.http(server);
             process.sync(List.of(peerAddress.toString()), List.of());
             return process.serve();
         }

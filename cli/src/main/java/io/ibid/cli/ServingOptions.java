@@ -6,6 +6,7 @@ import io.ibid.cli.terminal.Installation;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.SharedKey;
+import io.ibid.server.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,11 @@ final class ServingOptions {
         } catch (IbidException e) {
             throw CommandFailure.failure("--shared-key " + file + ": " + e.getMessage() + KEYGEN_HINT);
         }
+    }
+
+    /** The options of the HTTP port that {@code serve} and {@code peer} share. */
+    ServerOptions http(Address address) {
+        return new ServerOptions(address.host(), address.port()).operatorKey(apiKey);
     }
 
     /** The database's own folder. */

@@ -8,14 +8,13 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
-import io.ibid.peer.runtime.HttpListener;
-import io.ibid.peer.runtime.HttpOptions;
-import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -24,7 +23,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -66,9 +64,8 @@ final class ServingProcess implements AutoCloseable {
     }
 
     /** Answers statements over HTTP. */
-    void http(Address address, @Nullable String apiKey, @Nullable String developmentToken) {
-        HttpServer server = HttpListener.find()
-                .start(database, new HttpOptions(address.host(), address.port(), apiKey, developmentToken));
+    void http(ServerOptions options) {
+        Server server = Server.start(database, options);
         open.push(server);
         ready.append(" http=http://").append(new Address(server.host(), server.port()));
         String generated = server.generatedApiKey();

@@ -12,23 +12,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A loopback connection on which a test writes HTTP itself, one character a byte. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final Socket socket;
 
-    RawConnection(int port) throws IOException {
+    public RawConnection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
     }
 
-    RawConnection send(String bytes) throws IOException {
+    public RawConnection send(String bytes) throws IOException {
         socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
         return this;
     }
 
     /** The next response with its body; does not wait for the connection to end. */
-    String response() throws IOException {
+    public String response() throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             head.append(read(1));
@@ -37,7 +37,7 @@ final class RawConnection implements AutoCloseable {
         return head + (length.find() ? read(Integer.parseInt(length.group(1))) : "");
     }
 
-    String read(int count) throws IOException {
+    public String read(int count) throws IOException {
         byte[] bytes = socket.getInputStream().readNBytes(count);
         if (bytes.length < count) {
             throw new EOFException("the server closed the connection");
@@ -46,7 +46,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Waits until the server has closed or reset the connection, and returns what it sent until then. */
-    String awaitClose() throws IOException {
+    public String awaitClose() throws IOException {
         StringBuilder rest = new StringBuilder();
         InputStream in = socket.getInputStream();
         try {

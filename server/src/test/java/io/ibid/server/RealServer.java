@@ -2,12 +2,10 @@ package io.ibid.server;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.HttpListener;
-import io.ibid.peer.runtime.HttpOptions;
-import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,55 +13,81 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** A database on disk behind HTTP, found and started as the commands do it. */
-final class RealServer implements AutoCloseable {
-    static final String KEY = "0123456789abcdef";
+/** A server in this process, on a free loopback port, started as {@code serve} does it. Its main database is {@code demo}. */
+public final class RealServer implements AutoCloseable {
+    /** The operator key. */
+    public static final String KEY = "0123456789abcdef";
 
-    final OpenDatabase database;
-    final HttpServer http;
-    private final HttpClient client = HttpClient.newHttpClient();
+    public final OpenDatabase database;
+    public final Server http;
+    public final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    RealServer(Path directory) {
-        database = OpenDatabase.open(DatabaseOptions.server(directory, "demo"));
-        http = HttpListener.find().start(database, new HttpOptions("127.0.0.1", 0, KEY));
+    public RealServer(Path data) {
+        this(data, options -> {});
     }
 
-    URI uri(String path) {
+    /** @param data as {@code --data}: it gets a folder for each database */
+    public RealServer(Path data, Consumer<ServerOptions> configure) {
+        ServerOptions options = new ServerOptions("127.0.0.1", 0).operatorKey(KEY);
+        configure.accept(options);
+        database = OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo"));
+        try {
+            http = Server.start(database, options);
+            database.sync().start(List.of(), List.of());
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    public URI uri(String path) {
         return URI.create("http://127.0.0.1:" + http.port() + path);
     }
 
-    HttpResponse<String> execute(String version, String statement, String arguments)
-            throws IOException, InterruptedException {
-        return post("/api/" + version + "/store/execute", statement, arguments);
+    /** Sends a request with a credential and a JSON body; either may be null. */
+    public HttpResponse<String> send(String method, String path, @Nullable String credential, @Nullable String body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(path))
+                .header("Content-Type", "application/json")
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+        if (credential != null) {
+            request.header("Authorization", "Bearer " + credential);
+        }
+        try {
+            return client.send(request.build(), BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    public HttpResponse<String> execute(String statement) {
+        return execute("v5", statement, "{}");
+    }
+
+    public HttpResponse<String> execute(String version, String statement, String arguments) {
+        return send("POST", "/api/" + version + "/store/execute", KEY, body(statement, arguments));
     }
 
     /** Asks the devices that are connected. */
-    HttpResponse<String> ask(String version, String statement, String arguments)
-            throws IOException, InterruptedException {
-        return post("/api/" + version + "/sync/remote_execute", statement, arguments);
+    public HttpResponse<String> ask(String version, String statement, String arguments) {
+        return send("POST", "/api/" + version + "/sync/remote_execute", KEY, body(statement, arguments));
     }
 
-    private HttpResponse<String> post(String path, String statement, String arguments)
-            throws IOException, InterruptedException {
-        String body = "{\"statement\":" + Json.write(Value.of(statement)) + ",\"args\":" + arguments + "}";
-        return client.send(
-                HttpRequest.newBuilder(uri(path))
-                        .header("Authorization", "Bearer " + KEY)
-                        .header("Content-Type", "application/json")
-                        .POST(BodyPublishers.ofString(body))
-                        .build(),
-                BodyHandlers.ofString());
-    }
-
-    HttpResponse<String> execute(String statement) throws IOException, InterruptedException {
-        return execute("v5", statement, "{}");
+    /** The body of a request to execute. */
+    public static String body(String statement, String arguments) {
+        return "{\"statement\":" + Json.write(Value.of(statement)) + ",\"args\":" + arguments + "}";
     }
 
     @Override
     public void close() {
-        client.close();
         http.close();
+        client.shutdownNow();
         database.close();
     }
 }

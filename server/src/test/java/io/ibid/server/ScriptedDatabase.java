@@ -7,6 +7,11 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.server.api.ServedDatabase;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Row;
+import io.ibid.server.http.Warning;
+import io.ibid.server.routing.Principal;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.AbstractList;
@@ -19,26 +24,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A database whose statements are stage directions: {@code ROWS 10 100}, {@code INSERT a b}, {@code FAIL query/invalid text}, … */
-final class ScriptedDatabase implements ServedDatabase {
-    static final long COMMIT = 41;
+public final class ScriptedDatabase implements ServedDatabase {
+    public static final long COMMIT = 41;
 
     private final Path directory;
-    final CountDownLatch begun = new CountDownLatch(1);
-    final CountDownLatch cancelled = new CountDownLatch(1);
-    final CountDownLatch released = new CountDownLatch(1);
-    final AtomicInteger open = new AtomicInteger();
-    final AtomicInteger executed = new AtomicInteger();
-    volatile Value.Struct arguments = Value.Struct.EMPTY;
-    volatile Terms terms = new Terms(false, 1, () -> false);
-    volatile Thread thread = Thread.currentThread();
+    public final CountDownLatch begun = new CountDownLatch(1);
+    public final CountDownLatch cancelled = new CountDownLatch(1);
+    public final CountDownLatch released = new CountDownLatch(1);
+    public final AtomicInteger open = new AtomicInteger();
+    public final AtomicInteger executed = new AtomicInteger();
+    public volatile Value.Struct arguments = Value.Struct.EMPTY;
+    public volatile Terms terms = new Terms(false, 1, () -> false, Principal.OPERATOR);
+    public volatile Thread thread = Thread.currentThread();
 
-    ScriptedDatabase(Path directory) {
+    public ScriptedDatabase(Path directory) {
         this.directory = directory;
-    }
-
-    @Override
-    public String id() {
-        return "demo";
     }
 
     @Override

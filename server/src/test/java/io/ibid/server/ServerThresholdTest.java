@@ -32,6 +32,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
+import io.ibid.server.auth.ApiKey;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;

@@ -12,6 +12,8 @@ import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,28 +24,30 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A server on a free loopback port and a client with real sockets. */
-final class TestServer implements AutoCloseable {
-    static final String KEY = "a key of this test";
+/** A server with a {@link ScriptedDatabase} on a free loopback port, and a client with real sockets. */
+public final class TestServer implements AutoCloseable {
+    public static final String KEY = "a key of this test";
 
-    final ScriptedDatabase database;
-    final HttpEndpoint endpoint;
-    final HttpClient client =
+    public final ScriptedDatabase database;
+    public final Server endpoint;
+    public final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Tuning.Scope scope;
+    private final OpenDatabase main;
 
-    TestServer(Path directory, Tuning limits) {
+    public TestServer(Path directory, Tuning limits) {
         scope = limits.install();
         database = new ScriptedDatabase(directory);
-        endpoint = HttpEndpoint.open(database, "127.0.0.1", 0, ApiKey.of(KEY));
+        main = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+        endpoint = Server.start(main, new ServerOptions("127.0.0.1", 0).operatorKey(KEY), open -> database);
     }
 
-    static Tuning limits(Duration timeout, int threads, int queueLength) {
+    public static Tuning limits(Duration timeout, int threads, int queueLength) {
         return limits(Duration.ofSeconds(75), timeout, threads, queueLength);
     }
 
-    static Tuning limits(Duration silence, Duration timeout, int threads, int queueLength) {
+    public static Tuning limits(Duration silence, Duration timeout, int threads, int queueLength) {
         return Tuning.production()
                 .with(HTTP_BODY_BYTES, 1 << 20)
                 .with(HTTP_RESPONSE_BYTES, 4 << 20)
@@ -55,37 +59,37 @@ final class TestServer implements AutoCloseable {
                 .with(HTTP_QUEUED_STATEMENTS, queueLength);
     }
 
-    URI uri(String path) {
+    public URI uri(String path) {
         return URI.create("http://127.0.0.1:" + endpoint.port() + path);
     }
 
-    HttpRequest.Builder request(String path) {
+    public HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(uri(path))
                 .header("Authorization", "Bearer " + KEY)
                 .header("Content-Type", "application/json")
                 .timeout(Duration.ofSeconds(20));
     }
 
-    HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    public HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
         return client.send(request.build(), BodyHandlers.ofString());
     }
 
-    HttpResponse<String> execute(String statement) throws IOException, InterruptedException {
+    public HttpResponse<String> execute(String statement) throws IOException, InterruptedException {
         return send(post(statement));
     }
 
-    HttpRequest.Builder post(String statement) {
+    public HttpRequest.Builder post(String statement) {
         Value.Struct body =
                 Value.Struct.builder().put("statement", Value.of(statement)).build();
         return request("/api/v5/store/execute").POST(BodyPublishers.ofString(Json.write(body)));
     }
 
-    static Value.Struct envelope(HttpResponse<String> response) {
+    public static Value.Struct envelope(HttpResponse<String> response) {
         return (Value.Struct) Json.parse(response.body());
     }
 
     /** A field of {@code error}. */
-    static String error(HttpResponse<String> response, String field) {
+    public static String error(HttpResponse<String> response, String field) {
         return envelope(response).get("error") instanceof Value.Struct error
                         && error.get(field) instanceof Value.Text(String text)
                 ? text
@@ -97,6 +101,7 @@ final class TestServer implements AutoCloseable {
         database.released.countDown();
         endpoint.close(); // first: the client would wait for its open requests
         client.close();
+        main.close();
         scope.close();
     }
 }

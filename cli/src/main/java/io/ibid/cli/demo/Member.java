@@ -1,6 +1,7 @@
 package io.ibid.cli.demo;
 
 import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Cbor;
@@ -42,7 +43,7 @@ final class Member implements AutoCloseable {
         this.process = process;
         this.url = url;
         this.peerAddress = peerAddress;
-        this.client = new HttpStatementClient(url, null, apiKey);
+        this.client = new HttpStatementClient(new ApiClient(url, null, apiKey));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ibid.cli.transfer;
 
 import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.LocalStatementClient;
@@ -42,7 +43,7 @@ final class TestDatabase implements AutoCloseable {
         this.server = isRemote ? HttpListener.find().start(database, new HttpOptions("127.0.0.1", 0, KEY)) : null;
         this.client = server == null
                 ? new LocalStatementClient(database)
-                : new HttpStatementClient("http://127.0.0.1:" + server.port(), null, KEY);
+                : new HttpStatementClient(new ApiClient("http://127.0.0.1:" + server.port(), null, KEY));
     }
 
     private Feedback feedback() {

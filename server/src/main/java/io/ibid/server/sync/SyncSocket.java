@@ -14,6 +14,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.Wire;
+import io.ibid.server.auth.DeviceTokens;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

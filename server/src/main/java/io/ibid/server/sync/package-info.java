@@ -1,9 +1,6 @@
 /**
- * Sync over the HTTP port: a device logs in, gets a token that names it, and opens a WebSocket at {@code /_ditto}, over which it shows the
- * token and then speaks the same protocol as over TCP.
- *
- * <p>One provider is known, the development token: a secret that all devices share and that gives all rights. The WebSocket carries frames as
- * binary messages and hands them to the transport of the database as a {@link io.ibid.peer.transport.Wire}.
+ * Sync over the HTTP port. A device that has logged in opens a WebSocket at {@code /_ditto}, presents its token in HELLO, and speaks the same
+ * protocol as over TCP. The WebSocket carries frames as binary messages, and is a {@link io.ibid.peer.transport.Wire} to the database.
  */
 @NullMarked
 package io.ibid.server.sync;

@@ -23,6 +23,7 @@ import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Wire;
+import io.ibid.server.auth.DeviceTokens;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;

@@ -1,0 +1,41 @@
+package io.ibid.cli;
+
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.terminal.CommandFailure;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of every command that talks to a running server or peer. */
+final class ServerChoice {
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description = "The URL of a running server or peer, such as http://127.0.0.1:4080.")
+    private @Nullable String url;
+
+    @Option(
+            names = "--api-key",
+            paramLabel = "KEY",
+            description = "The API key for --url. Default: the environment variable IBID_API_KEY.")
+    private @Nullable String apiKey;
+
+    boolean hasUrl() {
+        return url != null;
+    }
+
+    boolean hasApiKey() {
+        return apiKey != null;
+    }
+
+    /**
+     * A client, which the caller closes.
+     *
+     * @param database null: the one that the URL addresses
+     */
+    ApiClient connect(@Nullable String database) {
+        if (url == null) {
+            throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
+        }
+        return new ApiClient(url, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey);
+    }
+}

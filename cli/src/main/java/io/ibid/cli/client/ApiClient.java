@@ -1,0 +1,184 @@
+package io.ibid.cli.client;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to the routes below {@code /api/v5/} of one database, and turns failures into messages for the user. */
+public final class ApiClient implements AutoCloseable {
+    static final int PROBLEM_BYTES_MAX = 1 << 20;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final HttpClient http;
+    private final URI base;
+    private final @Nullable String apiKey;
+
+    /**
+     * A client for one database of one server.
+     *
+     * @param url {@code http://host:port}, with or without a path
+     * @param database the database to name in the path; null: the one that the URL addresses
+     */
+    public ApiClient(String url, @Nullable String database, @Nullable String apiKey) {
+        this.base = base(url, database);
+        this.apiKey = apiKey;
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .build();
+    }
+
+    private static URI base(String url, @Nullable String database) {
+        try {
+            URI uri = new URI(
+                    url.replaceFirst("/+$", "") + (database == null ? "" : "/" + segment(database)) + "/api/v5/");
+            boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+            if (isHttp && uri.getHost() != null) {
+                return uri;
+            }
+        } catch (URISyntaxException malformed) {
+            throw CommandFailure.usage("--url " + url + " is not a URL: " + malformed.getReason());
+        }
+        throw CommandFailure.usage("--url " + url + " is not a URL like http://127.0.0.1:4080");
+    }
+
+    /** Encodes a text as one segment of a path. */
+    public static String segment(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** The scheme, host and port. */
+    public String origin() {
+        return base.getScheme() + "://" + base.getAuthority();
+    }
+
+    /** @param path below {@code /api/v5/}, such as {@code keys} */
+    public HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(base + path));
+    }
+
+    /** Sends a JSON object, if any, and returns the JSON object of a successful response. */
+    public Value.Struct call(String method, String path, Value.@Nullable Struct body) {
+        HttpRequest.Builder request = request(path)
+                .header("Content-Type", "application/json")
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(Json.write(body)));
+        HttpResponse<InputStream> response = send(request, new Cancellation());
+        if (response.statusCode() / 100 != 2) {
+            throw refusal(response);
+        }
+        String unexpected = "the response of " + response.uri() + " is not a JSON object";
+        try (InputStream stream = response.body()) {
+            if (Json.parse(stream.readAllBytes()) instanceof Value.Struct result) {
+                return result;
+            }
+            throw CommandFailure.failure(unexpected);
+        } catch (MalformedException notJson) {
+            throw CommandFailure.failure(unexpected + ": " + notJson.getMessage());
+        } catch (IOException broken) {
+            throw unanswered(broken);
+        }
+    }
+
+    /** Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query. */
+    public HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
+        if (apiKey != null) {
+            request.header("Authorization", "Bearer " + apiKey);
+        }
+        CompletableFuture<HttpResponse<InputStream>> sent =
+                http.sendAsync(request.build(), BodyHandlers.ofInputStream());
+        cancellation.whenRequested(() -> sent.cancel(true));
+        try {
+            HttpResponse<InputStream> response = sent.get();
+            cancellation.whenRequested(() -> abort(response));
+            return response;
+        } catch (CancellationException cancelled) {
+            throw Envelope.cancelled();
+        } catch (ExecutionException failed) {
+            throw unanswered(failed.getCause());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            sent.cancel(true);
+            throw CommandFailure.failure("interrupted");
+        }
+    }
+
+    static void abort(HttpResponse<InputStream> response) {
+        try {
+            response.body().close();
+        } catch (IOException alreadyBroken) {
+            // Whoever reads it gets the same news.
+        }
+    }
+
+    /** The failure of a connection that could not be made, or broke. */
+    public CommandFailure unanswered(@Nullable Throwable cause) {
+        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+            return CommandFailure.failure("cannot connect to " + origin());
+        }
+        return CommandFailure.failure("the connection to " + base.getAuthority() + " broke: " + cause);
+    }
+
+    /** Reads a response that is no success, and gives what the server says is wrong. */
+    public CommandFailure refusal(HttpResponse<InputStream> response) {
+        byte[] body;
+        try (InputStream stream = response.body()) {
+            body = stream.readNBytes(PROBLEM_BYTES_MAX);
+        } catch (IOException broken) {
+            return unanswered(broken);
+        }
+        String problem = problem(body);
+        if (response.statusCode() == 401) {
+            return CommandFailure.failure(
+                    apiKey == null
+                            ? "the server requires an API key: add --api-key KEY"
+                            : "the server rejected the API key" + (problem == null ? "" : ": " + problem));
+        }
+        if (problem != null) {
+            return CommandFailure.failure(problem);
+        }
+        return CommandFailure.failure("the server at " + response.uri() + " responded with HTTP status "
+                + response.statusCode() + firstLine(body));
+    }
+
+    /** What the server says is wrong, null when it is something in between that answers, in its own words. */
+    private static @Nullable String problem(byte[] body) {
+        try {
+            return Json.parse(body) instanceof Value.Struct envelope
+                            && envelope.get("error") instanceof Value.Struct error
+                            && error.get("description") instanceof Value.Text description
+                    ? description.value()
+                    : null;
+        } catch (MalformedException notJson) {
+            return null;
+        }
+    }
+
+    private static String firstLine(byte[] body) {
+        String text = new String(body, 0, Math.min(body.length, 200), StandardCharsets.UTF_8).strip();
+        return text.isEmpty() ? "" : ": " + text.lines().findFirst().orElse("");
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

@@ -1,0 +1,97 @@
+package io.ibid.server;
+
+import static io.helidon.http.Method.GET;
+import static io.helidon.http.Method.POST;
+
+import io.helidon.webserver.websocket.WsRouting;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.admin.Health;
+import io.ibid.server.api.AttachmentHandler;
+import io.ibid.server.api.ExecuteHandler;
+import io.ibid.server.api.RemoteHandler;
+import io.ibid.server.api.ServedDatabase;
+import io.ibid.server.api.StatementPool;
+import io.ibid.server.audit.AuditLog;
+import io.ibid.server.auth.ApiKey;
+import io.ibid.server.auth.Authentication;
+import io.ibid.server.auth.DeviceTokens;
+import io.ibid.server.auth.Login;
+import io.ibid.server.database.Databases;
+import io.ibid.server.database.PerDatabase;
+import io.ibid.server.routing.Filter;
+import io.ibid.server.routing.Principal;
+import io.ibid.server.routing.Role;
+import io.ibid.server.routing.Route;
+import io.ibid.server.routing.RouteTable;
+import io.ibid.server.sync.SyncEndpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Wires the features of a server together: every route, filter and kind of credential is added here. */
+final class Features {
+    final RouteTable routes = new RouteTable();
+    final List<Filter> filters = new ArrayList<>();
+    final WsRouting.Builder sockets = WsRouting.builder();
+    final AuditLog audit = new AuditLog();
+
+    private final ServerOptions options;
+    private final Databases databases;
+    private final Consumer<AutoCloseable> closeOnStop;
+    private final List<Authentication.Verifier> verifiers = new ArrayList<>();
+
+    /** @param closeOnStop takes what must be closed when the server stops, before its port closes */
+    Features(
+            ServerOptions options,
+            Databases databases,
+            ApiKey operatorKey,
+            Function<OpenDatabase, ServedDatabase> served,
+            Consumer<AutoCloseable> closeOnStop) {
+        this.options = options;
+        this.databases = databases;
+        this.closeOnStop = closeOnStop;
+        verifiers.add((database, credential) -> operatorKey.matches(credential) ? Principal.OPERATOR : null);
+        addData(databases.attach(database -> served.apply(database.open())));
+        if (options.acceptsDevices()) {
+            addSync();
+        }
+        addAdministration();
+        addFilters();
+    }
+
+    private void addData(PerDatabase<ServedDatabase> served) {
+        StatementPool pool = new StatementPool("http");
+        closeOnStop.accept(pool);
+        ExecuteHandler statements = new ExecuteHandler(served, pool);
+        routes.add(Route.database(POST, "/api/v4|v5/store/execute", Role.READ, statements::execute));
+
+        RemoteHandler remote = new RemoteHandler(served);
+        routes.add(Route.database(POST, "/api/v4|v5/sync/remote_execute", Role.READ, remote::execute)
+                .withErrors(RemoteHandler::sendError));
+
+        AttachmentHandler attachments = new AttachmentHandler(served);
+        routes.add(Route.database(POST, "/api/v4|v5/attachments/upload", Role.WRITE, attachments::receive));
+        routes.add(Route.database(GET, "/api/v4|v5/attachments/{id}", Role.READ, attachments::send));
+    }
+
+    private void addSync() {
+        PerDatabase<DeviceTokens> tokens = databases.attach(
+                database -> new DeviceTokens(database.id(), database.open().deviceKeys(), options.clock()));
+        Login login = new Login(databases, tokens, options.developmentToken());
+        routes.add(Route.database(GET, "/_ditto/auth/cert", Role.NONE, login::challenge)
+                .withErrors(Login::sendError));
+        routes.add(Route.database(POST, "/_ditto/auth/login", Role.NONE, login::login)
+                .withErrors(Login::sendError));
+        new SyncEndpoint(databases, tokens, options.clock()).addTo(sockets);
+    }
+
+    private void addAdministration() {
+        routes.add(Route.server(GET, "/health", Role.NONE, Health::send));
+    }
+
+    /** The outermost filter comes first. */
+    private void addFilters() {
+        filters.add(new Authentication(verifiers));
+    }
+}

@@ -1,0 +1,68 @@
+package io.ibid.server;
+
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/** How a {@link Server} is started. Each option has a getter and a chaining setter. The server reads them while it starts. */
+public final class ServerOptions {
+    private final String host;
+    private final int port;
+    private @Nullable String operatorKey;
+    private boolean acceptsDevices = true;
+    private @Nullable String developmentToken;
+    private InstantSource clock = InstantSource.system();
+
+    /** @param port 0 for any free one */
+    public ServerOptions(String host, int port) {
+        this.host = host;
+        this.port = port;
+    }
+
+    public String host() {
+        return host;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    /** The key that opens everything; null: the one that was generated at the first start. */
+    public @Nullable String operatorKey() {
+        return operatorKey;
+    }
+
+    public ServerOptions operatorKey(@Nullable String key) {
+        operatorKey = key;
+        return this;
+    }
+
+    /** Whether devices may log in and sync over WebSocket. */
+    public boolean acceptsDevices() {
+        return acceptsDevices;
+    }
+
+    public ServerOptions acceptsDevices(boolean accepts) {
+        acceptsDevices = accepts;
+        return this;
+    }
+
+    /** What devices must present in a development login; null: any token. */
+    public @Nullable String developmentToken() {
+        return developmentToken;
+    }
+
+    public ServerOptions developmentToken(@Nullable String token) {
+        developmentToken = token;
+        return this;
+    }
+
+    /** The clock by which credentials expire. */
+    public InstantSource clock() {
+        return clock;
+    }
+
+    public ServerOptions clock(InstantSource source) {
+        clock = source;
+        return this;
+    }
+}

@@ -1,0 +1,89 @@
+package io.ibid.server.api;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.server.database.PerDatabase;
+import io.ibid.server.http.Answer;
+import io.ibid.server.http.ClientGoneException;
+import io.ibid.server.http.ClientWatch;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Format;
+import io.ibid.server.http.Spool;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Asks the devices that are connected here, and waits for their answers in the connection's own thread: they take none of those that run
+ * statements.
+ */
+public final class RemoteHandler {
+
+    private static final long WATCH_EVERY_MS = 200;
+
+    private final PerDatabase<ServedDatabase> databases;
+    private final Semaphore places = new Semaphore(HTTP_RUNNING_REMOTE_QUERIES.intValue());
+
+    public RemoteHandler(PerDatabase<ServedDatabase> databases) {
+        this.databases = databases;
+    }
+
+    public void execute(Exchange exchange) throws InterruptedException {
+        Principal principal = exchange.principal();
+        if (!principal.permissions().remoteQuery() || !principal.permissions().readsEverything()) {
+            throw Failure.unauthorized("a remote query needs the permissions remoteQuery and read.everything, which "
+                            + principal.name() + " does not both have")
+                    .refusal();
+        }
+        try (Answer answer = run(exchange)) {
+            exchange.send(answer, Format.JSON);
+        }
+    }
+
+    /** The error body of this route. */
+    public static void sendError(Exchange exchange, Failure failure) {
+        exchange.send(new RemoteAnswer(failure, null), Format.JSON);
+    }
+
+    private Answer run(Exchange exchange) throws InterruptedException {
+        if (HTTP_RUNNING_REMOTE_QUERIES.observe(!places.tryAcquire())) {
+            throw new Failure(503, "http/unavailable", "too many remote queries are running; try again in a moment")
+                    .with("Retry-After", "1")
+                    .refusal();
+        }
+        try {
+            ExecuteRequest request = ExecuteRequest.of(exchange.readBody());
+            return ask(databases.of(exchange.database()), request, exchange.isStrict(), exchange.client());
+        } catch (ClientGoneException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            throw Failure.of(e, Deadline.ofRequest()).refusal();
+        } finally {
+            places.release();
+        }
+    }
+
+    private static Answer ask(ServedDatabase database, ExecuteRequest request, boolean strict, ClientWatch client)
+            throws InterruptedException {
+        try (RemoteQueryCall call = database.remoteQuery(
+                request.statement(), request.arguments(), strict, HTTP_REMOTE_RESPONSES_BYTES.value())) {
+            while (!call.await(WATCH_EVERY_MS)) {
+                client.begin();
+                if (client.isGone()) {
+                    throw new ClientGoneException();
+                }
+            }
+            Spool rows = new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
+            try {
+                return RemoteAnswer.of(call.responses(), rows);
+            } catch (Throwable e) {
+                rows.close();
+                throw e;
+            }
+        }
+    }
+}

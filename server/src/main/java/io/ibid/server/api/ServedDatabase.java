@@ -1,0 +1,80 @@
+package io.ibid.server.api;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Row;
+import io.ibid.server.http.Warning;
+import io.ibid.server.routing.Principal;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the HTTP handlers need of a database: one small interface, so that they can be tested without one. */
+public interface ServedDatabase {
+
+    /** Where disposable files may go. */
+    Path scratchDirectory();
+
+    /**
+     * Runs one statement in the calling thread, which is a platform thread.
+     *
+     * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement or the store
+     */
+    Outcome execute(String statement, Value.Struct arguments, Terms terms);
+
+    /**
+     * Asks the devices that are connected with a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
+     *
+     * @param bytesMax of all answers together
+     * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement
+     */
+    RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax);
+
+    /** The kind of a statement, {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
+    QueryType typeOf(String statement);
+
+    /** The content of an attachment, if all of it is here. */
+    Optional<HeldContent> attachment(AttachmentId id);
+
+    /** Stores the rest of the stream as the content of an attachment. */
+    HeldContent addAttachment(InputStream content);
+
+    /** Waits until the commit is published here; false when that did not happen in time. */
+    boolean awaitCommit(long commitId, long timeoutMs) throws InterruptedException;
+
+    /**
+     * @param strict whether undeclared fields are registers
+     * @param timeoutMs after which a running statement gives up, greater than 0
+     * @param cancelled asked now and then; true when nobody waits for the answer any more
+     * @param principal on whose behalf the statement runs
+     */
+    record Terms(boolean strict, long timeoutMs, BooleanSupplier cancelled, Principal principal) {}
+
+    /** An executed statement; closing it lets its snapshot go. */
+    interface Outcome extends AutoCloseable {
+        QueryType type();
+
+        /** The next row, made while it is asked for; null after the last one. */
+        @Nullable
+        Row next();
+
+        List<Value> mutatedIds();
+
+        /** The commit of a mutation, or the commit at which a read ran. */
+        long commitId();
+
+        /** The first few warnings; complete after the last row. */
+        List<Warning> warnings();
+
+        long totalWarnings();
+
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,133 @@
+package io.ibid.server.api;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Row;
+import io.ibid.server.http.Warning;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An open database as the handlers see it. */
+public final class ServedOpenDatabase implements ServedDatabase {
+    private final OpenDatabase database;
+
+    public ServedOpenDatabase(OpenDatabase database) {
+        this.database = database;
+    }
+
+    @Override
+    public Path scratchDirectory() {
+        return database.directory();
+    }
+
+    @Override
+    public Outcome execute(String statement, Value.Struct arguments, Terms terms) {
+        return new Executed(database.execute(
+                statement,
+                arguments,
+                new ExecuteOptions(
+                        terms.strict(),
+                        terms.timeoutMs(),
+                        terms.cancelled(),
+                        terms.principal().role().caller())));
+    }
+
+    @Override
+    public RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax) {
+        return database.remoteQueries().send(statement, arguments, strict, bytesMax);
+    }
+
+    @Override
+    public QueryType typeOf(String statement) {
+        try {
+            return StatementThread.prepare(statement, () -> type(Statement.kindOf(statement)));
+        } catch (IbidException e) { // the error that the client gets says it
+            return QueryType.UNKNOWN;
+        }
+    }
+
+    @Override
+    public Optional<HeldContent> attachment(AttachmentId id) {
+        return database.attachments().find(id);
+    }
+
+    @Override
+    public HeldContent addAttachment(InputStream content) {
+        return database.attachments().add(content);
+    }
+
+    @Override
+    public boolean awaitCommit(long commitId, long timeoutMs) {
+        return database.awaitCommit(commitId, timeoutMs);
+    }
+
+    private static QueryType type(StatementKind kind) {
+        return kind.queryType().equals(QueryType.SELECT.text()) ? QueryType.SELECT : QueryType.MUTATION;
+    }
+
+    private record Executed(Execution execution) implements Outcome {
+        @Override
+        public QueryType type() {
+            return ServedOpenDatabase.type(execution.kind());
+        }
+
+        @Override
+        public @Nullable Row next() {
+            ResultRow row = execution.next();
+            return row == null ? null : new ServedRow(row);
+        }
+
+        @Override
+        public List<Value> mutatedIds() {
+            return execution.mutatedIds();
+        }
+
+        @Override
+        public long commitId() {
+            return execution.commitId();
+        }
+
+        @Override
+        public List<Warning> warnings() {
+            return execution.warnings().stream()
+                    .map(warning -> new Warning(warning.id(), warning.description()))
+                    .toList();
+        }
+
+        @Override
+        public long totalWarnings() {
+            return execution.warningsTotal();
+        }
+
+        @Override
+        public void close() {
+            execution.close();
+        }
+    }
+
+    private record ServedRow(ResultRow row) implements Row {
+        @Override
+        public Value.Struct value() {
+            return row.value();
+        }
+
+        @Override
+        public void appendJson(StringBuilder out) {
+            row.appendJson(out);
+        }
+    }
+}

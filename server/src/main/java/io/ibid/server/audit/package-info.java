@@ -1,0 +1,7 @@
+/**
+ * The audit log of administrative acts.
+ */
+@NullMarked
+package io.ibid.server.audit;
+
+import org.jspecify.annotations.NullMarked;

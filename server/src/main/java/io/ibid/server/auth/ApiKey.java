@@ -1,0 +1,66 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.ServerThreshold.API_KEY_MIN_CHARS;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+
+/**
+ * The key that clients have to show, known only by its SHA-256: a key is random and long, so that a fast hash is as good as a slow
+ * one. Compared in constant time.
+ */
+public final class ApiKey {
+
+    private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    /** In the middle of every generated key, so that programs that look for leaked secrets can tell it. */
+    private static final String MARK = "ibidapikey";
+
+    private final byte[] hash;
+
+    private ApiKey(byte[] hash) {
+        this.hash = hash;
+    }
+
+    /** @throws IbidException when the text is too short */
+    public static ApiKey of(String text) {
+        if (!API_KEY_MIN_CHARS.isReachedBy(text.length())) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "an API key must have at least " + API_KEY_MIN_CHARS.value() + " characters, not " + text.length());
+        }
+        return new ApiKey(sha256(text));
+    }
+
+    public static ApiKey ofHash(byte[] hash) {
+        return new ApiKey(hash.clone());
+    }
+
+    /** A new key: 8 random letters and digits, a mark, 32 more. */
+    public static String generate(SecureRandom random) {
+        return letters(random, 8) + MARK + letters(random, 32);
+    }
+
+    private static String letters(SecureRandom random, int count) {
+        StringBuilder letters = new StringBuilder(count);
+        for (int i = 0; i < count; i++) {
+            letters.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));
+        }
+        return letters.toString();
+    }
+
+    public byte[] hash() {
+        return hash.clone();
+    }
+
+    public boolean matches(String text) {
+        return MessageDigest.isEqual(hash, sha256(text));
+    }
+
+    private static byte[] sha256(String text) {
+        return Sha256.digest().digest(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

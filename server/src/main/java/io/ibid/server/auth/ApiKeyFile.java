@@ -1,0 +1,77 @@
+package io.ibid.server.auth;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the hash of the generated API key beside the data: one line {@code sha256 HEX} in {@code ditto_auth/http_api_key}. The key
+ * itself is shown once, when it is made; who has lost it deletes the file, and the next start makes another one.
+ */
+public final class ApiKeyFile {
+    private static final String PREFIX = "sha256 ";
+
+    private final Path folder;
+    private final Path path;
+
+    public ApiKeyFile(Path databaseDirectory) {
+        this.folder = databaseDirectory.resolve("ditto_auth");
+        this.path = folder.resolve("http_api_key");
+    }
+
+    /** @param text the new key, to be shown; null when the key was made at an earlier start */
+    public record Kept(ApiKey key, @Nullable String text) {}
+
+    /**
+     * The saved key, or a new one, which is not saved yet.
+     *
+     * @throws IbidException naming the file when it cannot be read
+     */
+    public Kept readOrGenerate(SecureRandom random) {
+        if (!Files.exists(path)) {
+            String text = ApiKey.generate(random);
+            return new Kept(ApiKey.of(text), text);
+        }
+        try {
+            return new Kept(ApiKey.ofHash(parse(Files.readString(path))), null);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read the API key in " + path + ": " + e, e);
+        }
+    }
+
+    /** @throws IbidException naming the file when it cannot be written */
+    public void save(ApiKey key) {
+        String line = PREFIX + HexFormat.of().formatHex(key.hash()) + "\n";
+        try {
+            DurableDirectory.create(folder);
+            DurableFile.write(path, line.getBytes(StandardCharsets.US_ASCII), true);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot save the API key in " + path + ": " + e, e);
+        }
+    }
+
+    private byte[] parse(String content) {
+        String line = content.strip();
+        if (!line.startsWith(PREFIX) || line.length() != PREFIX.length() + 64) {
+            throw damaged();
+        }
+        try {
+            return HexFormat.of().parseHex(line.substring(PREFIX.length()));
+        } catch (IllegalArgumentException e) {
+            throw damaged();
+        }
+    }
+
+    private IbidException damaged() {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT, path + " does not hold the hash of an API key; delete it to get a new key");
+    }
+}

@@ -1,0 +1,61 @@
+package io.ibid.server.auth;
+
+import io.helidon.http.HeaderNames;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import io.ibid.server.routing.Principal;
+import io.ibid.server.routing.Role;
+import io.ibid.server.routing.Route;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the principal of a request by its {@code Authorization} header: {@code Bearer CREDENTIAL}, or the bare credential. */
+public final class Authentication implements Filter {
+    private static final String SCHEME = "bearer ";
+
+    /** One kind of credential, such as API keys. */
+    public interface Verifier {
+        /**
+         * The principal of a credential; null if the credential is not of this kind, or unknown.
+         *
+         * @throws Refusal 401 if there is more to say, for example that it has expired
+         */
+        @Nullable
+        Principal verify(HostedDatabase database, String credential);
+    }
+
+    private final List<Verifier> verifiers;
+
+    public Authentication(List<Verifier> verifiers) {
+        this.verifiers = List.copyOf(verifiers);
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        Route route = exchange.route();
+        if (route != null && route.role() != Role.NONE) {
+            exchange.authenticateAs(verify(exchange.database(), exchange.header(HeaderNames.AUTHORIZATION)));
+        }
+        next.run();
+    }
+
+    private Principal verify(HostedDatabase database, @Nullable String authorization) {
+        if (authorization == null) {
+            throw Failure.unauthorized("missing API key; send the header Authorization: Bearer KEY")
+                    .refusal();
+        }
+        String credential = authorization.strip();
+        if (credential.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+            credential = credential.substring(SCHEME.length()).strip();
+        }
+        for (Verifier verifier : verifiers) {
+            Principal principal = verifier.verify(database, credential);
+            if (principal != null) {
+                return principal;
+            }
+        }
+        throw Failure.unauthorized("invalid API key").refusal();
+    }
+}

@@ -1,0 +1,54 @@
+package io.ibid.server.database;
+
+import io.ibid.peer.runtime.OpenDatabase;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One database of a server, with the state that features keep for it. Thread-safe. */
+public final class HostedDatabase {
+    private static final Logger LOG = LoggerFactory.getLogger(HostedDatabase.class);
+
+    private final OpenDatabase database;
+    private final Map<PerDatabase<?>, Object> states = new ConcurrentHashMap<>();
+    private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+
+    HostedDatabase(OpenDatabase database) {
+        this.database = database;
+    }
+
+    public String id() {
+        return database.databaseId();
+    }
+
+    /** The database itself. Once it is dropped, its calls fail with {@code store/closed}. */
+    public OpenDatabase open() {
+        return database;
+    }
+
+    synchronized void addState(PerDatabase<?> feature, Object state) {
+        states.put(feature, state);
+        if (state instanceof AutoCloseable closeable) {
+            closeables.push(closeable);
+        }
+    }
+
+    Object state(PerDatabase<?> feature) {
+        return Objects.requireNonNull(states.get(feature), "the state of a feature was requested before it was opened");
+    }
+
+    /** Closes the features' states, the newest first. The database stays open. */
+    synchronized void closeStates() {
+        while (!closeables.isEmpty()) {
+            try {
+                closeables.pop().close();
+            } catch (Exception e) {
+                LOG.error("Cannot close a feature of the database {}", id(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.ibid.server.http;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.statement.StatementTimeout;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Why a request was not served: what the client gets as {@code error}.
+ *
+ * @param status of HTTP
+ * @param code stable, like {@code query/invalid}
+ * @param description one sentence that names the thing
+ * @param headers to send along, like {@code Allow}
+ */
+public record Failure(int status, String code, String description, Map<String, String> headers) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Failure.class);
+
+    public Failure(int status, String code, String description) {
+        this(status, code, description, Map.of());
+    }
+
+    public Failure with(String header, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return new Failure(status, code, description, Map.copyOf(all));
+    }
+
+    /** A credential is missing or invalid, or lacks a right. Ditto's API answers all three with 401. */
+    public static Failure unauthorized(String description) {
+        return new Failure(401, ErrorCode.AUTHENTICATION_FAILED.text(), description).with("WWW-Authenticate", "Bearer");
+    }
+
+    public static Failure notFound(String description) {
+        return new Failure(404, "http/not-found", description);
+    }
+
+    public Refusal refusal() {
+        return new Refusal(this);
+    }
+
+    /** What an exception of the database means over HTTP. Failures that are not the client's are logged. */
+    public static Failure of(Throwable cause, Deadline deadline) {
+        if (cause instanceof Refusal refusal) {
+            return refusal.failure();
+        }
+        if (!(cause instanceof IbidException known)) {
+            LOG.error("A request failed", cause);
+            return new Failure(500, "internal", "internal error, see the server's log");
+        }
+        if (known instanceof StatementTimeout || (known.code() == ErrorCode.QUERY_EXECUTION && deadline.hasPassed())) {
+            return timeout(deadline);
+        }
+        int status = status(known.code());
+        if (status == 500) {
+            LOG.error("A request failed", cause);
+        }
+        return new Failure(status, known.code().text(), String.valueOf(known.getMessage()));
+    }
+
+    public static Failure timeout(Deadline deadline) {
+        HTTP_REQUEST_TIMEOUT_MS.expired();
+        return new Failure(
+                408,
+                ErrorCode.QUERY_EXECUTION.text(),
+                "the request timed out after " + deadline.limit().toSeconds() + " s");
+    }
+
+    /** A limit of so many bytes, for a description. */
+    public static String size(long bytes) {
+        return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " bytes";
+    }
+
+    private static int status(ErrorCode code) {
+        return switch (code) {
+            case QUERY_INVALID,
+                    QUERY_EVALUATION,
+                    QUERY_EXECUTION,
+                    QUERY_UNSUPPORTED,
+                    QUERY_PARAMETER,
+                    QUERY_ARGUMENTS_INVALID,
+                    STORE_DOCUMENT_ID,
+                    STORE_CRDT,
+                    STORE_TRANSACTION_READ_ONLY,
+                    VALIDATION,
+                    SDK_UNSUPPORTED -> 400;
+            case STORE_CLOSED -> 503;
+            default -> 500;
+        };
+    }
+}

@@ -1,0 +1,126 @@
+package io.ibid.server.http;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+
+import io.helidon.webserver.WebServer;
+import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.http.HttpRouting;
+import io.helidon.webserver.http1.Http1Config;
+import io.helidon.webserver.websocket.WsConfig;
+import io.helidon.webserver.websocket.WsRouting;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** An open HTTP port: the web server and its limits. */
+public final class HttpEndpoint implements AutoCloseable {
+    private final WebServer server;
+    private final ReadTimeout readTimeout;
+    private final String host;
+
+    private HttpEndpoint(WebServer server, ReadTimeout readTimeout, String host) {
+        this.server = server;
+        this.readTimeout = readTimeout;
+        this.host = host;
+    }
+
+    /**
+     * @param port 0 for any free one
+     * @param requests handles every request but the WebSocket upgrades that {@code sockets} accepts
+     * @throws IbidException {@code transport/identity-required} for an address that others can reach,
+     *     {@code transport/listen-failed} when the port cannot be had
+     */
+    public static HttpEndpoint open(String host, int port, Handler requests, WsRouting.Builder sockets) {
+        InetAddress address = address(host, port);
+        Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
+        ReadTimeout readTimeout = new ReadTimeout(timeout);
+        WebServer server = WebServer.builder()
+                .address(address)
+                .port(port)
+                .shutdownHook(false)
+                .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
+                .shutdownGracePeriod(Duration.ofMillis(500))
+                // Half a request line counts as idle too; what comes after it is the business of ReadTimeout.
+                .idleConnectionTimeout(timeout)
+                .idleConnectionPeriod(ReadTimeout.period(timeout))
+                // A guard for a single huge chunk only; what is above our own limit gets a better answer from
+                // RequestBody.
+                .maxPayloadSize(4L * HTTP_BODY_BYTES.value())
+                // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
+                // without a word on whoever speaks neither.
+                .protocolsDiscoverServices(false)
+                .addProtocol(
+                        Http1Config.builder().addReceiveListener(readTimeout).build())
+                .addProtocol(WsConfig.create())
+                .directHandlers(PlainErrors.handlers(readTimeout))
+                .addRouting(HttpRouting.builder().addFilter(readTimeout).any(requests))
+                .addRouting(sockets)
+                .build();
+        try {
+            requireFree(address, host, port);
+            server.start();
+            if (!server.isRunning()) { // a failure to listen is only logged by the web server
+                throw listenFailed(host, port, "another process has just bound the address", null);
+            }
+            return new HttpEndpoint(server, readTimeout, host);
+        } catch (RuntimeException e) {
+            readTimeout.close();
+            throw e;
+        }
+    }
+
+    /** The web server logs why it cannot listen, and goes on; so find out before. */
+    private static void requireFree(InetAddress address, String host, int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(address, port));
+        } catch (IOException e) {
+            String reason = String.valueOf(e.getMessage());
+            throw listenFailed(host, port, Character.toLowerCase(reason.charAt(0)) + reason.substring(1), e);
+        }
+    }
+
+    private static IbidException listenFailed(String host, int port, String reason, @Nullable Throwable cause) {
+        return new IbidException(
+                ErrorCode.TRANSPORT_LISTEN_FAILED,
+                "cannot listen on " + host + ":" + port + " for HTTP: " + reason,
+                cause);
+    }
+
+    private static InetAddress address(String host, int port) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            if (!address.isLoopbackAddress()) {
+                throw new IbidException(
+                        ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
+                        "refusing to serve HTTP on " + host + ":" + port
+                                + ": the HTTP server has no TLS, so it serves loopback addresses only; put a reverse proxy in front of it");
+            }
+            return address;
+        } catch (UnknownHostException e) {
+            throw listenFailed(host, port, "unknown host", e);
+        }
+    }
+
+    public String host() {
+        return host;
+    }
+
+    /** The port in use, also when any free one was asked for. */
+    public int port() {
+        return server.port();
+    }
+
+    @Override
+    public void close() {
+        server.stop();
+        readTimeout.close();
+    }
+}

@@ -1,0 +1,91 @@
+package io.ibid.server.http;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+
+/** JSON: {@code {"transactionId":…,"commitId":…,"queryType":…,"items":[…],"mutatedDocumentIds":[…],"error":{…},"warnings":[…],…}}. */
+final class JsonFormat implements Format {
+
+    @Override
+    public String mediaType() {
+        return "application/json";
+    }
+
+    @Override
+    public Value parse(byte[] body) {
+        return Json.parse(body);
+    }
+
+    @Override
+    public RowEncoder rows() {
+        return new RowEncoder() {
+            private final StringBuilder text = new StringBuilder(1024);
+            private String separator = "";
+
+            @Override
+            public byte[] encode(Row row) {
+                text.setLength(0);
+                text.append(separator);
+                row.appendJson(text);
+                separator = ",";
+                return utf8(text);
+            }
+        };
+    }
+
+    @Override
+    public byte[] head(Summary summary) {
+        StringBuilder out = new StringBuilder(96).append('{');
+        if (summary.commitId() != null) {
+            out.append("\"transactionId\":").append(summary.commitId()).append(',');
+            if (summary.type() == QueryType.MUTATION) {
+                out.append("\"commitId\":").append(summary.commitId()).append(',');
+            }
+        }
+        out.append("\"queryType\":\"").append(summary.type().text()).append("\",\"items\":[");
+        return utf8(out);
+    }
+
+    @Override
+    public void tail(Summary summary, Consumer<byte[]> pieces) {
+        StringBuilder out = new StringBuilder(128).append("],\"mutatedDocumentIds\":[");
+        String separator = "";
+        for (Value id : summary.mutatedIds()) {
+            Json.append(out.append(separator), id);
+            separator = ",";
+            if (HTTP_IDS_PIECE_BYTES.isReachedBy(out.length())) {
+                pieces.accept(utf8(out));
+                out.setLength(0);
+            }
+        }
+        out.append("],\"error\":{");
+        Failure failure = summary.failure();
+        if (failure != null) {
+            Json.append(out.append("\"code\":"), Value.of(failure.code()));
+            Json.append(out.append(",\"description\":"), Value.of(failure.description()));
+        }
+        out.append("},\"warnings\":[");
+        separator = "";
+        for (Warning warning : summary.warnings()) {
+            out.append(separator).append('{');
+            if (warning.id() != null) {
+                Json.append(out.append("\"_id\":"), warning.id());
+                out.append(',');
+            }
+            Json.append(out.append("\"description\":"), Value.of(warning.description()));
+            out.append('}');
+            separator = ",";
+        }
+        pieces.accept(utf8(out.append("],\"totalWarningsCount\":")
+                .append(summary.totalWarnings())
+                .append('}')));
+    }
+
+    private static byte[] utf8(StringBuilder text) {
+        return text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,72 @@
+package io.ibid.server.http;
+
+import io.helidon.http.DirectHandler;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.ServerResponseHeaders;
+import io.helidon.http.Status;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.http.DirectHandlers;
+import io.ibid.core.value.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/** Gives what the web server itself refuses (a broken request line, a header too long) the same body as any other failure. */
+final class PlainErrors implements DirectHandler {
+
+    private final ReadTimeout readTimeout;
+
+    private PlainErrors(ReadTimeout readTimeout) {
+
+        this.readTimeout = readTimeout;
+    }
+
+    static DirectHandlers handlers(ReadTimeout readTimeout) {
+        PlainErrors handler = new PlainErrors(readTimeout);
+        DirectHandlers.Builder handlers = DirectHandlers.builder();
+        for (EventType type : EventType.values()) {
+            handlers.addHandler(type, handler);
+        }
+        return handlers.build();
+    }
+
+    @Override
+    public TransportResponse handle(
+            TransportRequest request,
+            EventType type,
+            Status status,
+            ServerResponseHeaders headers,
+            @Nullable String message) {
+        if (type == EventType.INTERNAL_ERROR && readTimeout.isHeaderAwaited()) {
+            // There the web server takes the end of the stream for an error of its own, and logs its stack.
+            throw new CloseConnectionException("the client disconnected in the middle of a header");
+        }
+        Failure failure = failure(request, status, message);
+        Summary summary = Summary.failed(QueryType.UNKNOWN, failure);
+        ByteWriter body = new ByteWriter().bytes(Format.JSON.head(summary));
+        Format.JSON.tail(summary, body::bytes);
+        return TransportResponse.builder()
+                .status(Status.create(failure.status()))
+                .headers(headers)
+                .header(HeaderNames.CONTENT_TYPE, Format.JSON.mediaType())
+                .keepAlive(false)
+                .entity(body.toByteArray())
+                .build();
+    }
+
+    private static Failure failure(TransportRequest request, Status status, @Nullable String message) {
+        String encoding = request.headers().first(HeaderNames.CONTENT_ENCODING).orElse(null);
+        if (status.code() == 400 && encoding != null) {
+            return new Failure(
+                    415,
+                    "http/unsupported-media-type",
+                    "the Content-Encoding " + encoding + " is not supported; send the body uncompressed");
+        }
+        String description = message == null || message.isBlank() ? status.reasonPhrase() : message;
+        return switch (status.code()) {
+            case 413 -> RequestBody.tooLarge();
+            case 500 -> new Failure(500, "internal", "internal error, see the server's log");
+            case 503 -> new Failure(503, "http/unavailable", description);
+            case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported; use HTTP/1.1");
+            default -> new Failure(status.code(), "http/bad-request", description);
+        };
+    }
+}

@@ -1,0 +1,137 @@
+package io.ibid.server.http;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Headers;
+import io.helidon.http.HttpPrologue;
+import io.helidon.http.WritableHeaders;
+import io.helidon.webserver.ConnectionContext;
+import io.helidon.webserver.http.Filter;
+import io.helidon.webserver.http.FilterChain;
+import io.helidon.webserver.http.RoutingRequest;
+import io.helidon.webserver.http.RoutingResponse;
+import io.helidon.webserver.http1.Http1ConnectionListener;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/**
+ * Closes connections on which a request stops half-way; the web server would wait for ever. To look now and then at the threads that
+ * wait for their clients costs less than a timer for each request.
+ */
+final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseable {
+    /** When each thread that waits has waited long enough, by {@link System#nanoTime}. */
+    private final ConcurrentMap<Thread, Long> ends = new ConcurrentHashMap<>();
+
+    private final Duration silence;
+    private final Thread watch;
+
+    /** @param silence for a whole header, and for each part of a body */
+    ReadTimeout(Duration silence) {
+        this.silence = silence;
+        this.watch = Thread.ofVirtual().name("http-read-timeout").start(this::watch);
+    }
+
+    /** How often to look for those who are late. */
+    static Duration period(Duration silence) {
+        return silence.dividedBy(15);
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(period(silence));
+                long now = System.nanoTime();
+                ends.forEach((thread, end) -> {
+                    if (now - end >= 0 && ends.remove(thread, end)) {
+                        HTTP_READ_TIMEOUT_MS.expired();
+                        thread.interrupt(); // closes the connection from which it reads
+                    }
+                });
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void begin() {
+        HTTP_READ_TIMEOUT_MS.observe(false);
+        ends.put(Thread.currentThread(), System.nanoTime() + silence.toNanos());
+    }
+
+    private void end() {
+        ends.remove(Thread.currentThread());
+    }
+
+    /** Whether the calling thread has the first line of a request, but not all of its header. */
+    boolean isHeaderAwaited() {
+        return ends.containsKey(Thread.currentThread());
+    }
+
+    @Override
+    public void prologue(ConnectionContext connection, HttpPrologue prologue) {
+        ClientWatch.serve(connection); // here, as of several listeners the web server calls none
+        begin();
+    }
+
+    @Override
+    public void headers(ConnectionContext connection, Headers headers) {
+        end();
+        if (headers instanceof WritableHeaders<?> writable) {
+            normalize(writable);
+        }
+    }
+
+    /** The web server matches the protocol of an upgrade case-sensitively, and refuses even the encoding that means none. */
+    private static void normalize(WritableHeaders<?> headers) {
+        headers.first(HeaderNames.UPGRADE)
+                .ifPresent(protocol -> headers.set(HeaderNames.UPGRADE, protocol.toLowerCase(Locale.ROOT)));
+        if (headers.value(HeaderNames.CONTENT_ENCODING)
+                .filter("identity"::equalsIgnoreCase)
+                .isPresent()) {
+            headers.remove(HeaderNames.CONTENT_ENCODING);
+        }
+    }
+
+    @Override
+    public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+        request.streamFilter(Body::new);
+        chain.proceed();
+    }
+
+    private final class Body extends FilterInputStream {
+        Body(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read() throws IOException {
+            begin();
+            try {
+                return super.read();
+            } finally {
+                end();
+            }
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            begin();
+            try {
+                return super.read(bytes, offset, length);
+            } finally {
+                end();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.interrupt();
+    }
+}

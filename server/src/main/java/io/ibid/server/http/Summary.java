@@ -1,0 +1,33 @@
+package io.ibid.server.http;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_LISTED_WARNINGS;
+
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything of an answer but its rows.
+ *
+ * @param items how many rows there are
+ * @param commitId at which the statement ran or which it made; null when none did
+ * @param mutatedIds not copied: there may be millions, packed
+ * @param warnings at most {@code HTTP_LISTED_WARNINGS}
+ */
+public record Summary(
+        QueryType type,
+        @Nullable Long commitId,
+        int items,
+        List<Value> mutatedIds,
+        @Nullable Failure failure,
+        List<Warning> warnings,
+        long totalWarnings) {
+
+    public Summary {
+        warnings = List.copyOf(warnings.subList(0, HTTP_LISTED_WARNINGS.cap(warnings.size())));
+    }
+
+    public static Summary failed(QueryType type, Failure failure) {
+        return new Summary(type, null, 0, List.of(), failure, List.of(), 0);
+    }
+}

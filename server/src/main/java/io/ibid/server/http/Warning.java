@@ -1,0 +1,11 @@
+package io.ibid.server.http;
+
+import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A warning of a statement.
+ *
+ * @param id the document that it is about, if any
+ */
+public record Warning(@Nullable Value id, String description) {}

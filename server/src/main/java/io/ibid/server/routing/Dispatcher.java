@@ -1,0 +1,71 @@
+package io.ibid.server.routing;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.http.Handler;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.error.IbidException;
+import io.ibid.server.database.Databases;
+import io.ibid.server.http.BodyBudget;
+import io.ibid.server.http.ClientGoneException;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
+import io.ibid.server.http.RequestBody;
+import java.util.List;
+
+/** Takes every request through the filters to the handler of its route. Runs in the connection's thread. */
+public final class Dispatcher implements Handler {
+    private final RouteTable routes;
+    private final List<Filter> filters;
+    private final Databases databases;
+    private final BodyBudget bodies = BodyBudget.ofHeap();
+
+    /** @param filters the outermost first */
+    public Dispatcher(RouteTable routes, List<Filter> filters, Databases databases) {
+        this.routes = routes;
+        this.filters = List.copyOf(filters);
+        this.databases = databases;
+    }
+
+    @Override
+    public void handle(ServerRequest request, ServerResponse response) {
+        String host = request.headers().first(HeaderNames.HOST).orElse(null);
+        Target target = Target.of(request.path().rawPath(), host, routes, databases);
+        proceed(new Exchange(request, response, target, databases.main(), bodies), 0);
+        closeIfAnnounced(request, response);
+    }
+
+    private void proceed(Exchange exchange, int filter) {
+        try {
+            if (filter < filters.size()) {
+                filters.get(filter).apply(exchange, () -> proceed(exchange, filter + 1));
+            } else {
+                Route route = exchange.requireRoute();
+                exchange.principal().require(route.role());
+                route.handler().handle(exchange);
+            }
+        } catch (Refusal | IbidException e) {
+            if (exchange.response().isSent()) {
+                throw new CloseConnectionException("the request failed after its response had begun", e);
+            }
+            exchange.fail(Failure.of(e, Deadline.ofRequest()));
+        } catch (ClientGoneException e) {
+            throw new CloseConnectionException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CloseConnectionException("the server is stopping", e);
+        }
+    }
+
+    /** The web server announces that it closes a connection, but leaves the closing to the client. */
+    private static void closeIfAnnounced(ServerRequest request, ServerResponse response) {
+        if (response.headers().contains(HeaderValues.CONNECTION_CLOSE)
+                || request.headers().contains(HeaderValues.CONNECTION_CLOSE)) {
+            RequestBody.discardUnread(request);
+            throw new CloseConnectionException("this was the last request of its connection");
+        }
+    }
+}

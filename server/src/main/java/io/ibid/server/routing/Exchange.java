@@ -1,0 +1,224 @@
+package io.ibid.server.routing;
+
+import io.helidon.http.HeaderName;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.Method;
+import io.helidon.http.Status;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.http.ServerRequest;
+import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.http.Answer;
+import io.ibid.server.http.BodyBudget;
+import io.ibid.server.http.ClientWatch;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Format;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.RequestBody;
+import io.ibid.server.http.Spool;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** One request and its response, with the route, the database and the principal. Confined to the connection's thread. */
+public final class Exchange {
+    private final ServerRequest request;
+    private final ServerResponse response;
+    private final Target target;
+    private final @Nullable Route route;
+    private final HostedDatabase database;
+    private final BodyBudget bodies;
+    private final ClientWatch client = ClientWatch.current();
+    private Principal principal = Principal.ANONYMOUS;
+
+    Exchange(ServerRequest request, ServerResponse response, Target target, HostedDatabase main, BodyBudget bodies) {
+        this.request = request;
+        this.response = response;
+        this.target = target;
+        this.bodies = bodies;
+        this.route = target.route(request.prologue().method());
+        HostedDatabase named = target.database();
+        this.database = named == null || (route != null && route.scope() == Route.Scope.SERVER) ? main : named;
+    }
+
+    public ServerRequest request() {
+        return request;
+    }
+
+    public ServerResponse response() {
+        return response;
+    }
+
+    /** Null, for filters only, when the request will get 404 or 405. */
+    public @Nullable Route route() {
+        return route;
+    }
+
+    /** @throws Refusal 404 or 405 */
+    Route requireRoute() {
+        if (route == null) {
+            throw target.failure(request.prologue().method()).refusal();
+        }
+        return route;
+    }
+
+    /** The database that the path or the host name names, or else the main one. */
+    public HostedDatabase database() {
+        return database;
+    }
+
+    /** Whether the path or the host name names a database. */
+    public boolean namesDatabase() {
+        return target.database() != null;
+    }
+
+    /** {@link Principal#ANONYMOUS} before authentication, and on routes that need no credential. */
+    public Principal principal() {
+        return principal;
+    }
+
+    public void authenticateAs(Principal authenticated) {
+        principal = authenticated;
+    }
+
+    public ClientWatch client() {
+        return client;
+    }
+
+    public @Nullable String header(HeaderName name) {
+        return request.headers().first(name).orElse(null);
+    }
+
+    /** The decoded segment of the path that stands for {@code {name}} in the route. */
+    public String parameter(String name) {
+        String segment =
+                target.segments().get(RouteTable.segments(requireRoute().path()).indexOf("{" + name + "}"));
+        try {
+            return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new Failure(400, "http/bad-request", "the path has a malformed escape in " + segment).refusal();
+        }
+    }
+
+    /** Whether this is a route of version 4, whose statements run in strict mode. */
+    public boolean isStrict() {
+        return requireRoute().path().startsWith("/api/v4/");
+    }
+
+    public boolean isHead() {
+        return request.prologue().method().equals(Method.HEAD);
+    }
+
+    /** The format that the client accepts. */
+    public Format responseFormat() {
+        return Format.ofAccept(header(HeaderNames.ACCEPT));
+    }
+
+    /** @throws Refusal 415 */
+    public Format bodyFormat() {
+        String contentType = header(HeaderNames.CONTENT_TYPE);
+        Format format = Format.ofContentType(contentType);
+        if (format == null) {
+            throw new Failure(
+                            415,
+                            "http/unsupported-media-type",
+                            "the body must be application/json (UTF-8) or application/cbor, not " + contentType)
+                    .refusal();
+        }
+        return format;
+    }
+
+    /** A share of the memory for bodies, to read with {@link RequestBody}. The caller closes it. */
+    public BodyBudget.Share bodyMemory() {
+        return bodies.share();
+    }
+
+    /** Reads and parses the body, which is JSON or CBOR. */
+    public Value readBody() throws InterruptedException {
+        Format format = bodyFormat();
+        try (BodyBudget.Share memory = bodyMemory()) {
+            return format.parse(RequestBody.read(request, memory));
+        }
+    }
+
+    public void sendJson(int status, Value body) {
+        send(status, Format.JSON.mediaType(), Json.write(body).getBytes(StandardCharsets.UTF_8));
+    }
+
+    public void send(int status, String contentType, byte[] body) {
+        begin(status, contentType, body.length);
+        if (isHead()) {
+            response.send();
+        } else {
+            response.send(body);
+        }
+    }
+
+    /** Sends an answer, which the caller then closes. */
+    public void send(Answer answer, Format format) {
+        byte[] head = answer.head(format);
+        LongAdder tailBytes = new LongAdder();
+        answer.tail(format, piece -> tailBytes.add(piece.length));
+        Spool rows = answer.rows();
+        setHeaders(answer.headers());
+        begin(answer.status(), format.mediaType(), head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum());
+        if (isHead()) {
+            response.send();
+            return;
+        }
+        try (OutputStream out = response.outputStream()) {
+            out.write(head);
+            if (rows != null) {
+                rows.sendTo(out);
+            }
+            answer.tail(format, piece -> write(out, piece));
+            out.flush();
+        } catch (IOException | UncheckedIOException e) {
+            throw new CloseConnectionException("the client closed the connection", e);
+        }
+    }
+
+    /** Sends a failure in the body of the route. */
+    void fail(Failure failure) {
+        response.status(Status.create(failure.status()));
+        setHeaders(failure.headers());
+        if (target.routes().isEmpty()) {
+            sendEnvelope(failure);
+        } else {
+            (route != null ? route : target.routes().getFirst()).errors().send(this, failure);
+        }
+    }
+
+    void sendEnvelope(Failure failure) {
+        send(Answer.failed(QueryType.UNKNOWN, failure), responseFormat());
+    }
+
+    private void setHeaders(Map<String, String> headers) {
+        headers.forEach((name, value) -> response.header(HeaderNames.create(name), value));
+    }
+
+    private void begin(int status, String contentType, long length) {
+        response.status(Status.create(status));
+        response.header(HeaderNames.CONTENT_TYPE, contentType);
+        if (client.hasBegun()) {
+            response.header(HeaderValues.CONNECTION_CLOSE);
+        }
+        response.contentLength(length);
+    }
+
+    private static void write(OutputStream out, byte[] piece) {
+        try {
+            out.write(piece);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.ibid.server.routing;
+
+/** Runs around every request, also one that has no route. WebSocket upgrades do not pass filters. */
+public interface Filter {
+
+    /**
+     * Calls {@code next}, responds itself, or throws a {@link Refusal}.
+     *
+     * @param next the later filters and the handler. When it returns, the response has been sent, also that of a failure.
+     */
+    void apply(Exchange exchange, Runnable next);
+}

@@ -1,0 +1,52 @@
+package io.ibid.server.routing;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.server.http.Failure;
+import java.util.function.BooleanSupplier;
+
+/**
+ * On whose behalf a request runs.
+ *
+ * @param name of the key or the user, for logs and limits; never a secret
+ * @param permissions which documents the role applies to
+ * @param validity see {@link #isValid}
+ */
+public record Principal(String name, Role role, Permissions permissions, BooleanSupplier validity) {
+    /** The principal of a request that is not authenticated. Its role allows nothing. */
+    public static final Principal ANONYMOUS = new Principal("anonymous", Role.NONE, Permissions.ALL, () -> true);
+
+    public static final Principal OPERATOR = new Principal("operator", Role.OPERATOR, Permissions.ALL, () -> true);
+
+    /** False once the credential has expired or was revoked. It is cheap: a long request asks repeatedly, and ends when it is false. */
+    public boolean isValid() {
+        return validity.getAsBoolean();
+    }
+
+    /** Whether the permissions exclude any document. */
+    public boolean isRestricted() {
+        return !permissions.readsEverything() || !permissions.writesEverything();
+    }
+
+    /** @throws Refusal 401 if the role is lower. Administration also needs unrestricted permissions, since it could bypass them. */
+    public void require(Role required) {
+        if (!role.includes(required)) {
+            String needed = required == Role.OPERATOR
+                    ? "the operator key (--api-key of serve, or the key that it generated)"
+                    : "a key of the role " + required.text();
+            throw Failure.unauthorized("this route needs " + needed + ", but " + name + " has the role " + role.text())
+                    .refusal();
+        }
+        if (required.includes(Role.ADMIN)) {
+            requireUnrestricted();
+        }
+    }
+
+    /** @throws Refusal 401 if the permissions exclude any document */
+    public void requireUnrestricted() {
+        if (isRestricted()) {
+            throw Failure.unauthorized("this route needs access to all documents, but the permissions of " + name
+                            + " are restricted")
+                    .refusal();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.ibid.server.routing;
+
+import io.helidon.http.Method;
+import io.ibid.server.http.Failure;
+
+/**
+ * One entry of the {@link RouteTable}.
+ *
+ * @param method a GET route also serves HEAD
+ * @param path as in OpenAPI, without the database: {@code /api/v5/keys/{name}}
+ * @param role the least role that may call it
+ */
+public record Route(Method method, String path, Role role, Scope scope, Handler handler, ErrorWriter errors) {
+
+    /** What a route works on. */
+    public enum Scope {
+        /** The database that the request addresses. */
+        DATABASE,
+        /** The whole server. Credentials are those of the main database. */
+        SERVER
+    }
+
+    /** Serves a request in the connection's thread. It reports a failure by throwing a {@link Refusal} or an {@link IbidException}. */
+    public interface Handler {
+        void handle(Exchange exchange) throws InterruptedException;
+    }
+
+    /** Sends a failure in the body that the route's clients expect. The status and the failure's headers are already set. */
+    public interface ErrorWriter {
+        void send(Exchange exchange, Failure failure);
+    }
+
+    public static Route database(Method method, String path, Role role, Handler handler) {
+        return new Route(method, path, role, Scope.DATABASE, handler, Exchange::sendEnvelope);
+    }
+
+    public static Route server(Method method, String path, Role role, Handler handler) {
+        return new Route(method, path, role, Scope.SERVER, handler, Exchange::sendEnvelope);
+    }
+
+    /** The same route with another error body than the envelope of {@code execute}. */
+    public Route withErrors(ErrorWriter writer) {
+        return new Route(method, path, role, scope, handler, writer);
+    }
+}

@@ -1,0 +1,82 @@
+package io.ibid.server.routing;
+
+import io.helidon.http.Method;
+import io.ibid.server.database.Databases;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.http.Failure;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request addresses.
+ *
+ * @param segments of the path, without the database
+ * @param routes those of the path, one for each method; empty if nothing is served there
+ * @param database the one that the path or the host name names; null if neither names one
+ * @param problem why there are no routes
+ */
+record Target(
+        List<String> segments, List<Route> routes, @Nullable HostedDatabase database, String problem) {
+    /** The scheme and host with which a request line in absolute form begins. */
+    private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*/?");
+
+    /** The whole path is matched first, so a database never hides a route, whatever its id. */
+    static Target of(String rawPath, @Nullable String host, RouteTable table, Databases databases) {
+        String path =
+                rawPath.startsWith("/") ? rawPath : ORIGIN.matcher(rawPath).replaceFirst("/");
+        List<String> segments = RouteTable.segments(path);
+        List<Route> routes = table.matching(segments);
+        if (!routes.isEmpty()) {
+            return new Target(segments, routes, databases.findByHost(host), "");
+        }
+        List<String> rest = segments.subList(1, segments.size());
+        routes = table.matching(rest);
+        HostedDatabase named = databases.find(segments.getFirst());
+        if (named != null && !routes.isEmpty()) {
+            return new Target(rest, routes, named, "");
+        }
+        boolean needsDatabase = !routes.isEmpty() || rest.equals(List.of("_ditto"));
+        String problem = named == null && needsDatabase
+                ? "this server has no database " + segments.getFirst()
+                : nothingAt(path, named == null ? segments : rest);
+        return new Target(segments, List.of(), null, problem);
+    }
+
+    private static String nothingAt(String path, List<String> segments) {
+        if (segments.equals(List.of("_ditto"))) {
+            return "nothing is served at /_ditto without a WebSocket upgrade; a proxy must pass on the headers Upgrade and Connection";
+        }
+        if (segments.size() > 2
+                && segments.getFirst().equals("api")
+                && !List.of("v4", "v5").contains(segments.get(1))) {
+            return "the API version must be v4 or v5, not " + segments.get(1);
+        }
+        return "nothing is served at " + path;
+    }
+
+    @Nullable
+    Route route(Method method) {
+        Method wanted = method.equals(Method.HEAD) ? Method.GET : method;
+        for (Route route : routes) {
+            if (route.method().equals(wanted)) {
+                return route;
+            }
+        }
+        return null;
+    }
+
+    /** Why no route serves this method here. */
+    Failure failure(Method method) {
+        if (routes.isEmpty()) {
+            return Failure.notFound(problem);
+        }
+        List<String> allowed =
+                routes.stream().map(route -> route.method().text()).toList();
+        return new Failure(
+                        405,
+                        "http/method-not-allowed",
+                        "HTTP method not allowed: " + method.text() + "; use " + String.join(" or ", allowed))
+                .with("Allow", String.join(", ", allowed));
+    }
+}
