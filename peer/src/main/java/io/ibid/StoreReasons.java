@@ -24,7 +24,7 @@ final class StoreReasons {
             case "store/persistence-directory-locked" -> new StoreExceptionReason.PersistenceDirectoryLocked();
             case "query/arguments-invalid" -> new StoreExceptionReason.QueryArgumentsInvalid();
             case "query/evaluation" -> new StoreExceptionReason.QueryEvaluation();
-            case "query/execution" -> new StoreExceptionReason.QueryExecution();
+            case "query/execution", "query/permission-denied" -> new StoreExceptionReason.QueryExecution();
             case "query/invalid" -> new StoreExceptionReason.QueryInvalid();
             case "query/unsupported" -> new StoreExceptionReason.QueryNotSupported();
             case "query/parameter" -> new StoreExceptionReason.QueryParameter();

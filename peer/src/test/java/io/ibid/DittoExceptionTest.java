@@ -50,6 +50,7 @@ class DittoExceptionTest {
                         "query/unsupported query-not-supported",
                         "query/parameter query-parameter",
                         "query/arguments-invalid query-arguments-invalid",
+                        "query/permission-denied query-execution",
                         "store/backend backend-error",
                         "store/closed closed",
                         "store/crdt crdt-error",

@@ -1,5 +1,6 @@
 package io.ibid.core.auth;
 
+import io.ibid.core.query.data.DocumentAccess;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.DocumentId;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *  "remoteQuery": false}
  * }</pre>
  */
-public final class Permissions {
+public final class Permissions implements DocumentAccess {
     /** The largest JSON text of permissions. */
     public static final int JSON_BYTES_MAX = 64 << 10;
 
@@ -111,29 +112,39 @@ public final class Permissions {
         return write;
     }
 
+    @Override
     public boolean mayRead(String collection, DocumentId id) {
         return read.covers(collection, id);
     }
 
+    @Override
     public boolean mayWrite(String collection, DocumentId id) {
         return write.covers(collection, id);
     }
 
+    @Override
     public boolean mayReadAll(String collection) {
         return read.coversAll(collection);
     }
 
     /** False if no document of the collection can be read. */
+    @Override
     public boolean mayReadSome(String collection) {
         return read.coversSome(collection);
     }
 
+    @Override
     public boolean readsEverything() {
         return read.coversEverything();
     }
 
     public boolean writesEverything() {
         return write.coversEverything();
+    }
+
+    /** Whether some document may not be read or not be written. */
+    public boolean isRestricted() {
+        return !readsEverything() || !writesEverything();
     }
 
     /** Whether the holder may run statements on devices through a server. */

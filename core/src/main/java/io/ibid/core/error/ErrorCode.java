@@ -8,6 +8,7 @@ public enum ErrorCode {
     QUERY_UNSUPPORTED("query/unsupported"),
     QUERY_PARAMETER("query/parameter"),
     QUERY_ARGUMENTS_INVALID("query/arguments-invalid"),
+    PERMISSION_DENIED("query/permission-denied"),
     STORE_BACKEND("store/backend"),
     STORE_CLOSED("store/closed"),
     STORE_CRDT("store/crdt"),

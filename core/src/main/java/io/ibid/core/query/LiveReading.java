@@ -28,8 +28,11 @@ public final class LiveReading {
         this.scope = new Scope(layout, parameters, limits);
     }
 
-    /** Whether the document meets the condition. */
+    /** Whether the document is readable and meets the condition. */
     public boolean matches(Row row) {
+        if (!select.mayRead(row)) {
+            return false;
+        }
         Compiled condition = select.condition();
         if (condition == null) {
             return true;

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.data.Row;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
 import io.ibid.core.query.data.Source;
@@ -43,6 +44,7 @@ public final class LiveSelect {
     private final Statement statement;
     private final Value.Struct arguments;
     private final Command.Select command;
+    private final String collection;
     private final Typing typing;
     private final boolean testable;
     private final @Nullable Compiled condition;
@@ -73,6 +75,7 @@ public final class LiveSelect {
         Binder binder = preparation.binder(List.of(term));
         boolean single = !term.system() && select.joins().isEmpty();
         Expression where = !single || select.where() == null ? null : binder.bind(select.where(), "WHERE");
+        collection = term.collection();
         typing = term.typing();
         testable = single && (where == null || !Compiler.readsTheClock(where));
         condition = !testable || where == null ? null : preparation.compiled(where);
@@ -205,7 +208,7 @@ public final class LiveSelect {
                 null,
                 null,
                 rows == Long.MAX_VALUE ? Command.Range.ALL : firstOf(rows));
-        return Statement.of(statement.text(), statement.options(), all).execute(source, arguments, limits);
+        return Statement.of(statement.text(), statement.options(), all).restrictedLike(statement).execute(source, arguments, limits);
     }
 
     /**
@@ -243,6 +246,11 @@ public final class LiveSelect {
         order.add(new Command.OrderTerm(command.at(), new Expression.Names(command.at(), List.of(term, "_id")), false));
         return new Command.Range(
                 command.range().at(), order, new Expression.Literal(command.at(), Value.of(rows)), null);
+    }
+
+    /** Whether the observer may read a document of the collection of a testable query. */
+    boolean mayRead(Row row) {
+        return statement.mayRead(collection, row);
     }
 
     @Nullable

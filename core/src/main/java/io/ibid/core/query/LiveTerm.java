@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A collection in an observed join: tells which of its documents may have a part in the result. Immutable; any thread. */
 public final class LiveTerm {
+    private final Statement statement;
     private final TermCondition term;
     private final @Nullable Compiled condition;
     private final @Nullable List<Criterion> criteria;
@@ -23,11 +24,13 @@ public final class LiveTerm {
     private final Value[] parameters;
 
     private LiveTerm(
+            Statement statement,
             TermCondition term,
             @Nullable Compiled condition,
             @Nullable List<Criterion> criteria,
             Scope.Layout layout,
             Value[] parameters) {
+        this.statement = statement;
         this.term = term;
         this.condition = condition;
         this.criteria = criteria;
@@ -51,7 +54,7 @@ public final class LiveTerm {
             Expression condition = term.condition();
             List<Criterion> criteria = condition == null ? null : new Criteria(arguments::constant).of(condition);
             if (!term.term().system()) {
-                live.add(new LiveTerm(term, conditions.get(term.number()), criteria, layout, parameters));
+                live.add(new LiveTerm(arguments.statement(), term, conditions.get(term.number()), criteria, layout, parameters));
             }
         }
         return live;
@@ -76,12 +79,13 @@ public final class LiveTerm {
      * {@link io.ibid.core.error.IbidException}, as running the query would.
      */
     public Predicate<Row> test() {
+        Predicate<Row> readable = row -> statement.mayRead(collection(), row);
         if (condition == null) {
-            return row -> true;
+            return readable;
         }
         FilterLimits limits = new FilterLimits();
         Scope scope = new Scope(layout, parameters, limits);
-        return row -> {
+        return readable.and(row -> {
             limits.reset();
             scope.rows[term.number()] = row;
             try {
@@ -89,6 +93,6 @@ public final class LiveTerm {
             } finally {
                 scope.releaseMemory();
             }
-        };
+        });
     }
 }

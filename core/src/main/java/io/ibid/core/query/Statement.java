@@ -1,5 +1,9 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.RestrictedTarget;
+import io.ibid.core.query.data.RestrictedSource;
+import io.ibid.core.query.data.DocumentAccess;
 import static io.ibid.core.error.ErrorCode.QUERY_PARAMETER;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 import static io.ibid.core.error.ErrorCode.STORE_TRANSACTION_READ_ONLY;
@@ -53,6 +57,8 @@ public final class Statement {
     private final Map<String, String> arrayWarnings;
     private final List<String> collections;
     private final List<String> systemCollections;
+    /** Null for a statement that may read and write everything. */
+    private final @Nullable DocumentAccess access;
 
     private Statement(String text, StatementOptions options, Command command, boolean observed) {
         Preparation preparation = new Preparation(text, options, observed);
@@ -76,6 +82,24 @@ public final class Statement {
         arrayWarnings = preparation.arrayWarnings();
         collections = collections(program, false);
         systemCollections = collections(program, true);
+        access = null;
+    }
+
+    private Statement(Statement prepared, DocumentAccess access) {
+        text = prepared.text;
+        options = prepared.options;
+        program = prepared.program;
+        kind = prepared.kind;
+        carries = prepared.carries;
+        forServers = prepared.forServers;
+        layout = prepared.layout;
+        parameters = prepared.parameters;
+        parameterPlaces = prepared.parameterPlaces;
+        warnings = prepared.warnings;
+        arrayWarnings = prepared.arrayWarnings;
+        collections = prepared.collections;
+        systemCollections = prepared.systemCollections;
+        this.access = access;
     }
 
     /**
@@ -104,7 +128,28 @@ public final class Statement {
 
     /** The statement as observers run it: the rows of a join carry their composite {@code _id}. */
     Statement observed() {
-        return isJoin() ? new Statement(text, options, Parser.parse(text), true) : this;
+        return isJoin() ? new Statement(text, options, Parser.parse(text), true).restrictedLike(this) : this;
+    }
+
+    /**
+     * This statement as it runs for a restricted credential: whatever source or transaction it is given, it sees only the readable documents
+     * and fails on a forbidden write. This instance stays unrestricted, so a cache can share it between credentials.
+     */
+    public Statement restrictedTo(DocumentAccess access) {
+        return new Statement(this, access);
+    }
+
+    /** For a statement that was derived from another one. */
+    Statement restrictedLike(Statement original) {
+        return original.access == null ? this : restrictedTo(original.access);
+    }
+
+    boolean mayRead(String collection, Row row) {
+        return access == null || access.mayRead(collection, row.documentId());
+    }
+
+    private Source restricted(Source source, Limits limits) {
+        return access == null ? source : new RestrictedSource(source, access, limits);
     }
 
     /** Whether rows of several collections are joined; then it depends on their indexes whether it can be executed at all. */
@@ -203,11 +248,12 @@ public final class Statement {
         }
         Scope scope = scope(arguments, limits);
         Execution execution = execution(arguments, scope);
+        Source readable = restricted(source, limits);
         try {
             return switch (program) {
-                case Program.Select select -> execution.select(select, source);
-                case Program.Explain(Program shown) -> execution.explain(shown, source);
-                case Program.Advise advise -> new Adviser(kind, scope, source).advise(advise, null);
+                case Program.Select select -> execution.select(select, readable);
+                case Program.Explain(Program shown) -> execution.explain(shown, readable);
+                case Program.Advise advise -> new Adviser(kind, scope, readable).advise(advise, null);
                 default -> throw new AssertionError(program);
             };
         } catch (RuntimeException failure) {
@@ -228,11 +274,12 @@ public final class Statement {
         }
         Scope scope = scope(arguments, limits);
         Execution execution = execution(arguments, scope);
+        Target writable = access == null ? target : new RestrictedTarget(target, access, limits);
         try {
             return switch (program) {
-                case Program.Insert insert -> execution.insert(insert, target);
-                case Program.Update update -> execution.update(update, target);
-                case Program.Remove remove -> execution.remove(remove, target);
+                case Program.Insert insert -> execution.insert(insert, writable);
+                case Program.Update update -> execution.update(update, writable);
+                case Program.Remove remove -> execution.remove(remove, writable);
                 default -> throw new AssertionError(program);
             };
         } catch (RuntimeException failure) {
@@ -249,7 +296,7 @@ public final class Statement {
         }
         Scope scope = scope(arguments, limits);
         try {
-            return new Adviser(kind, scope, source).advise(advise, schema);
+            return new Adviser(kind, scope, restricted(source, limits)).advise(advise, schema);
         } finally {
             scope.releaseMemory();
         }

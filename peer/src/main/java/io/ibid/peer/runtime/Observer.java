@@ -42,6 +42,12 @@ public final class Observer implements AutoCloseable {
          *     nothing more is delivered
          */
         void changed(Execution result, Runnable next) throws Exception;
+
+        /** The query failed. It runs again after the next change. */
+        default void failed(String statement, Throwable failure) {
+            LOG.error("An observer's query failed and will run again after the next change: {}", statement, failure);
+            report(failure);
+        }
     }
 
     /** Runs the observed query on the newest published snapshot. */
@@ -107,8 +113,7 @@ public final class Observer implements AutoCloseable {
             delivery = fetch(query);
         } catch (RuntimeException | Error e) {
             if (!closed) {
-                LOG.error("An observer's query failed and will run again after the next change: {}", text, e);
-                report(e);
+                listener.failed(text, e);
             }
             next.run();
             return;

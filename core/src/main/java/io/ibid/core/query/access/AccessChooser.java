@@ -109,7 +109,7 @@ public final class AccessChooser {
                     0,
                     Double.POSITIVE_INFINITY);
         }
-        total = source.count(access.term().collection());
+        total = source.estimate(access.term().collection());
         List<Way> ways = new ArrayList<>();
         for (IndexShape index : candidates.indexes()) {
             Way way = way(index, restrictions, demand);

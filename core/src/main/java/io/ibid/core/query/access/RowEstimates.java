@@ -41,7 +41,7 @@ public final class RowEstimates {
     private double of(Plan plan, Source source) {
         return switch (plan) {
             case Plan.Scan scan ->
-                Double.isNaN(scan.documents()) ? source.count(scan.term().collection()) : scan.documents();
+                Double.isNaN(scan.documents()) ? source.estimate(scan.term().collection()) : scan.documents();
             case Plan.SystemScan scan -> scan.term().collection().equals(Term.DUAL) ? 1 : SOME;
             case Plan.IdScan scan -> ids(scan.ids());
             case Plan.IndexScan scan -> entries(scan, source);
@@ -82,7 +82,7 @@ public final class RowEstimates {
                 entries += source.estimate(scan.shape(), span);
             }
         }
-        return Math.min(entries, (double) source.count(scan.term().collection()));
+        return Math.min(entries, (double) source.estimate(scan.term().collection()));
     }
 
     private static double sought(Plan.IndexScan scan, List<Restriction> conditions, Source source) {
@@ -92,7 +92,7 @@ public final class RowEstimates {
                         scan.shape(),
                         conditions,
                         SoughtSpans.sample(collection, source),
-                        (double) source.count(collection),
+                        (double) source.estimate(collection),
                         source);
     }
 

@@ -38,6 +38,11 @@ public interface Source {
      */
     IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits);
 
+    /** Roughly how many documents the collection has, for the planner, at a cost that does not grow with them. */
+    default long estimate(String collection) {
+        return count(collection);
+    }
+
     /** Roughly how many documents have an id in the span, at a cost that does not grow with them; at least 0. */
     long estimate(String collection, Span ids);
 

@@ -61,7 +61,7 @@ final class HypotheticalSource implements Source {
         long found = sample.stream()
                 .filter(row -> IndexSpans.contains(span, index, row))
                 .count();
-        return found * count(index.collection()) / sample.size();
+        return found * estimate(index.collection()) / sample.size();
     }
 
     /** The first documents, which are as good as any: their order says nothing but what the ids do. */
@@ -102,6 +102,11 @@ final class HypotheticalSource implements Source {
     @Override
     public @Nullable Row find(String collection, DocumentId id, Typing typing) {
         return source.find(collection, id, typing);
+    }
+
+    @Override
+    public long estimate(String collection) {
+        return source.estimate(collection);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.statement;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementKind;
@@ -14,8 +15,27 @@ public record Rights(boolean server, boolean inMemory) {
     private static final String DATA_SYNC_INFO = "data_sync_info";
     private static final String SUBSCRIPTIONS = "sync_subscriptions";
 
-    /** @throws IbidException {@code query/unsupported} saying who may, or what to use instead */
-    void require(Statement statement, Caller caller) {
+    /**
+     * Returns the statement as this caller may run it.
+     *
+     * @throws IbidException {@code query/unsupported} or {@code query/permission-denied}, saying who may, or what to use instead
+     */
+    Statement authorize(Statement statement, ExecuteOptions how) {
+        require(statement, how.caller());
+        if (!how.permissions().isRestricted()) {
+            return statement;
+        }
+        StatementKind.Needs needs = statement.kind().needs();
+        // Settings, indexes and support bundles concern every user's documents.
+        if (needs != StatementKind.Needs.SOURCE && needs != StatementKind.Needs.TARGET) {
+            throw new IbidException(
+                    ErrorCode.PERMISSION_DENIED,
+                    statement.kind().text() + " needs a credential that may read and write everything");
+        }
+        return statement.restrictedTo(how.permissions());
+    }
+
+    private void require(Statement statement, Caller caller) {
         requireRole(statement, caller);
         if (statement.carries().isMutation()
                 && statement.systemCollections().contains(SUBSCRIPTIONS)

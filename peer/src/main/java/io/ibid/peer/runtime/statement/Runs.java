@@ -33,8 +33,7 @@ final class Runs {
     Statement prepare(String text, ExecuteOptions how) {
         Statement statement =
                 StatementThread.prepare(text, () -> database.statements().prepare(text, options(how)));
-        rights.require(statement, how.caller());
-        return statement;
+        return rights.authorize(statement, how);
     }
 
     Request begin(String text, ExecuteOptions how) {
@@ -44,8 +43,7 @@ final class Runs {
     Statement prepare(Request request, String text, ExecuteOptions how) {
         Statement statement =
                 StatementThread.prepare(text, () -> database.statements().prepare(request, text, options(how)));
-        rights.require(statement, how.caller());
-        return statement;
+        return rights.authorize(statement, how);
     }
 
     /** What the running statements have taken together, bytes. */

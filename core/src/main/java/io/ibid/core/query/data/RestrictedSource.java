@@ -1,0 +1,206 @@
+package io.ibid.core.query.data;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A source that holds only the documents that a statement may read. Every plan reads through {@link Source}, so no plan can see more.
+ *
+ * <p>The store's statistics count unreadable documents too, and an estimate for a value would tell whether one of them has that value.
+ * A collection that is not wholly readable therefore has nominal estimates, which depend on the shape of a span alone. Neither the
+ * numbers of EXPLAIN nor the choice of a plan depend on unreadable documents. Index definitions are not hidden from the planner.
+ *
+ * @param limits checked while unreadable documents are skipped
+ */
+public record RestrictedSource(Source source, DocumentAccess access, WorkLimits limits) implements Source {
+    private static final long NOMINAL_DOCUMENTS = 10_000;
+    private static final double EQUAL_KEY_SHARE = 0.01;
+    private static final double BOUND_SHARE = 0.2;
+
+    /** The {@code system:} collections that can be filtered. The others describe the server, other users' statements and other devices. */
+    private static final List<String> SYSTEM_NAMES = List.of("all_collections", "collections", "dual", "indexes");
+
+    @Override
+    public Rows scan(String collection, Span ids, boolean reverse, Typing typing) {
+        if (!access.mayReadSome(collection)) {
+            return new NoRows();
+        }
+        Rows rows = source.scan(collection, ids, reverse, typing);
+        return access.mayReadAll(collection)
+                ? rows
+                : new ReadableRows(rows, row -> isReadable(collection, row.documentId()));
+    }
+
+    private boolean isReadable(String collection, DocumentId id) {
+        limits.check();
+        return access.mayRead(collection, id);
+    }
+
+    @Override
+    public @Nullable Row find(String collection, DocumentId id, Typing typing) {
+        return access.mayRead(collection, id) ? source.find(collection, id, typing) : null;
+    }
+
+    @Override
+    public long count(String collection) {
+        if (access.mayReadAll(collection)) {
+            return source.count(collection);
+        }
+        long count = 0;
+        try (Rows rows = scan(collection, Typing.FLEXIBLE)) {
+            while (rows.next() != null) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    @Override
+    public IndexCatalogue indexes() {
+        return source.indexes();
+    }
+
+    @Override
+    public IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits) {
+        IndexRows entries = source.scanIndex(index, span, reverse, typing, limits);
+        return access.mayReadAll(index.collection())
+                ? entries
+                : new ReadableEntries(entries, id -> isReadable(index.collection(), id));
+    }
+
+    @Override
+    public long estimate(String collection) {
+        return access.mayReadAll(collection) ? source.estimate(collection) : NOMINAL_DOCUMENTS;
+    }
+
+    @Override
+    public long estimate(String collection, Span ids) {
+        return access.mayReadAll(collection) ? source.estimate(collection, ids) : nominal(ids);
+    }
+
+    @Override
+    public long estimate(IndexShape index, Span span) {
+        return access.mayReadAll(index.collection()) ? source.estimate(index, span) : nominal(span);
+    }
+
+    private static long nominal(Span span) {
+        double share = Math.pow(EQUAL_KEY_SHARE, span.equal().size())
+                * (span.low() == null ? 1 : BOUND_SHARE)
+                * (span.high() == null ? 1 : BOUND_SHARE);
+        return Math.max(1, Math.round(share * NOMINAL_DOCUMENTS));
+    }
+
+    @Override
+    public @Nullable List<Value.Struct> system(String name) {
+        if (access.readsEverything()) {
+            return source.system(name);
+        }
+        if (!SYSTEM_NAMES.contains(name)) {
+            throw new IbidException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "Cannot read system:" + name + ": a credential that may not read everything can read only system:"
+                            + String.join(", system:", SYSTEM_NAMES));
+        }
+        List<Value.Struct> rows = source.system(name);
+        return rows == null ? null : rows.stream().filter(this::isListed).toList();
+    }
+
+    /** Whether a row that describes a collection or an index is shown. */
+    private boolean isListed(Value.Struct row) {
+        if (row.get("collection") instanceof Value.Text(String indexed)) {
+            return access.mayReadSome(indexed);
+        }
+        if (row.get("name") instanceof Value.Text(String name)) {
+            return row.get("datasource").equals(Value.of("system"))
+                    ? SYSTEM_NAMES.contains(name)
+                    : access.mayReadAll(name) || hasReadableDocument(name);
+        }
+        return true;
+    }
+
+    private boolean hasReadableDocument(String collection) {
+        try (Rows rows = scan(collection, Typing.FLEXIBLE)) {
+            return rows.next() != null;
+        }
+    }
+
+    @Override
+    public List<String> systemNames() {
+        return access.readsEverything() ? source.systemNames() : SYSTEM_NAMES;
+    }
+
+    private static final class NoRows implements Rows {
+        @Override
+        public @Nullable Row next() {
+            return null;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private record ReadableRows(Rows rows, Predicate<Row> readable) implements Rows {
+        @Override
+        public @Nullable Row next() {
+            return rows.next(readable);
+        }
+
+        /** The statement's condition never sees an unreadable document: an error or a warning of it could quote the document. */
+        @Override
+        public @Nullable Row next(Predicate<Row> test) {
+            return rows.next(readable.and(test));
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+        }
+    }
+
+    private record ReadableEntries(IndexRows entries, Predicate<DocumentId> readable) implements IndexRows {
+        @Override
+        public boolean next() {
+            while (entries.next()) {
+                if (readable.test(entries.id())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public Value key(int i) {
+            return entries.key(i);
+        }
+
+        @Override
+        public DocumentId id() {
+            return entries.id();
+        }
+
+        @Override
+        public @Nullable Row row() {
+            return entries.row();
+        }
+
+        @Override
+        public boolean reset(Span span) {
+            return entries.reset(span);
+        }
+
+        @Override
+        public boolean isSortedInMemory() {
+            return entries.isSortedInMemory();
+        }
+
+        @Override
+        public void close() {
+            entries.close();
+        }
+    }
+}
