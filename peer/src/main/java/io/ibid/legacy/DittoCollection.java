@@ -4,6 +4,7 @@ import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchEventHandler;
 import io.ibid.DittoAttachmentFetcher;
 import io.ibid.DittoAttachmentToken;
+import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.TransactionOptions;
 import java.io.InputStream;
@@ -59,7 +60,7 @@ public final class DittoCollection {
 
     /** All documents. */
     public DittoPendingCursorOperation findAll() {
-        return new DittoPendingCursorOperation(engine, Selection.all(name));
+        return new DittoPendingCursorOperation(engine, LegacySelection.all(name));
     }
 
     /**
@@ -75,14 +76,15 @@ public final class DittoCollection {
         Objects.requireNonNull(query, "query");
         return new DittoPendingCursorOperation(engine, engine.translated(() -> {
             Value.Struct values = PlainContent.arguments(arguments);
-            return Selection.matching(name, query, values);
+            return LegacySelection.matching(name, query, values);
         }));
     }
 
     /** The document with an id. */
     public DittoPendingIdSpecificOperation findById(DittoDocumentId id) {
         Objects.requireNonNull(id, "id");
-        return new DittoPendingIdSpecificOperation(engine, engine.translated(() -> Selection.of(name, id)));
+        return new DittoPendingIdSpecificOperation(
+                engine, engine.translated(() -> LegacySelection.of(name, id.toValue())));
     }
 
     /** The document with an id, given as a plain object. */

@@ -3,6 +3,7 @@ package io.ibid.legacy;
 import io.ibid.core.env.Logs;
 import io.ibid.core.live.Difference;
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.legacy.LegacySelection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,21 +18,21 @@ public final class DittoPendingCursorOperation {
     private static final Logger LOG = Logs.of("io.ibid.legacy");
 
     private final Engine engine;
-    private Selection selection;
+    private LegacySelection selection;
 
-    DittoPendingCursorOperation(Engine engine, Selection selection) {
+    DittoPendingCursorOperation(Engine engine, LegacySelection selection) {
         this.engine = engine;
         this.selection = selection;
     }
 
-    Selection selection() {
+    LegacySelection selection() {
         return selection;
     }
 
     /** Sorts by a path like {@code owner.name}; the next sort decides where this one leaves documents equal. */
     public DittoPendingCursorOperation sort(String path, DittoSortDirection direction) {
         Objects.requireNonNull(direction, "direction");
-        selection = engine.translated(() -> selection.sorted(path, direction));
+        selection = engine.translated(() -> selection.sorted(path, direction == DittoSortDirection.Descending));
         return this;
     }
 

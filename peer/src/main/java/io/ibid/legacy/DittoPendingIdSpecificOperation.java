@@ -2,6 +2,7 @@ package io.ibid.legacy;
 
 import io.ibid.core.live.Difference;
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.legacy.LegacySelection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** What a collection's {@code findById} selects: one document, or none. */
 public final class DittoPendingIdSpecificOperation {
     private final Engine engine;
-    private final Selection selection;
+    private final LegacySelection selection;
 
-    DittoPendingIdSpecificOperation(Engine engine, Selection selection) {
+    DittoPendingIdSpecificOperation(Engine engine, LegacySelection selection) {
         this.engine = engine;
         this.selection = selection;
     }

@@ -1,5 +1,6 @@
 package io.ibid.legacy;
 
+import io.ibid.core.query.legacy.LegacySelection;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class DittoScopedWriteTransaction {
 
     /** All documents. */
     public DittoWriteTransactionPendingCursorOperation findAll() {
-        return new DittoWriteTransactionPendingCursorOperation(engine, transaction, Selection.all(collection));
+        return new DittoWriteTransactionPendingCursorOperation(engine, transaction, LegacySelection.all(collection));
     }
 
     /** {@link DittoCollection#find(String)}. */
@@ -54,15 +55,16 @@ public final class DittoScopedWriteTransaction {
     /** {@link DittoCollection#find(String, Map)}. */
     public DittoWriteTransactionPendingCursorOperation find(String query, @Nullable Map<String, ?> arguments) {
         Objects.requireNonNull(query, "query");
-        Selection selection =
-                engine.translated(() -> Selection.matching(collection, query, PlainContent.arguments(arguments)));
+        LegacySelection selection =
+                engine.translated(() -> LegacySelection.matching(collection, query, PlainContent.arguments(arguments)));
         return new DittoWriteTransactionPendingCursorOperation(engine, transaction, selection);
     }
 
     /** The document with an id. */
     public DittoWriteTransactionPendingIdSpecificOperation findById(DittoDocumentId id) {
         Objects.requireNonNull(id, "id");
-        return new DittoWriteTransactionPendingIdSpecificOperation(transaction, Selection.of(collection, id));
+        return new DittoWriteTransactionPendingIdSpecificOperation(
+                transaction, LegacySelection.of(collection, id.toValue()));
     }
 
     /** The document with an id, given as a plain object. */

@@ -1,20 +1,21 @@
 package io.ibid.legacy;
 
+import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.peer.runtime.sync.Subscription;
 
 /** What this peer wants from others; active until it is cancelled or the database is closed, whether or not anybody keeps this object. */
 public final class DittoSubscription implements AutoCloseable {
     private final Engine engine;
-    private final Selection selection;
+    private final LegacySelection selection;
     private final Subscription subscription;
 
-    private DittoSubscription(Engine engine, Selection selection, Subscription subscription) {
+    private DittoSubscription(Engine engine, LegacySelection selection, Subscription subscription) {
         this.engine = engine;
         this.selection = selection;
         this.subscription = subscription;
     }
 
-    static DittoSubscription open(Engine engine, Selection selection) {
+    static DittoSubscription open(Engine engine, LegacySelection selection) {
         DittoSubscription open = new DittoSubscription(
                 engine, selection, engine.subscribe(selection.subscription(), selection.arguments()));
         engine.opened(open);

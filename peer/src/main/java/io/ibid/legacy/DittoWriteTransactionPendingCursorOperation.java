@@ -1,5 +1,6 @@
 package io.ibid.legacy;
 
+import io.ibid.core.query.legacy.LegacySelection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,9 +10,10 @@ import java.util.function.BiFunction;
 public final class DittoWriteTransactionPendingCursorOperation {
     private final Engine engine;
     private final DittoWriteTransaction transaction;
-    private Selection selection;
+    private LegacySelection selection;
 
-    DittoWriteTransactionPendingCursorOperation(Engine engine, DittoWriteTransaction transaction, Selection selection) {
+    DittoWriteTransactionPendingCursorOperation(
+            Engine engine, DittoWriteTransaction transaction, LegacySelection selection) {
         this.engine = engine;
         this.transaction = transaction;
         this.selection = selection;
@@ -20,7 +22,7 @@ public final class DittoWriteTransactionPendingCursorOperation {
     /** {@link DittoPendingCursorOperation#sort}. */
     public DittoWriteTransactionPendingCursorOperation sort(String path, DittoSortDirection direction) {
         Objects.requireNonNull(direction, "direction");
-        selection = engine.translated(() -> selection.sorted(path, direction));
+        selection = engine.translated(() -> selection.sorted(path, direction == DittoSortDirection.Descending));
         return this;
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.legacy;
 
+import io.ibid.core.query.legacy.LegacySelection;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -7,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** {@link DittoPendingIdSpecificOperation} in a write transaction. */
 public final class DittoWriteTransactionPendingIdSpecificOperation {
     private final DittoWriteTransaction transaction;
-    private final Selection selection;
+    private final LegacySelection selection;
 
-    DittoWriteTransactionPendingIdSpecificOperation(DittoWriteTransaction transaction, Selection selection) {
+    DittoWriteTransactionPendingIdSpecificOperation(DittoWriteTransaction transaction, LegacySelection selection) {
         this.transaction = transaction;
         this.selection = selection;
     }

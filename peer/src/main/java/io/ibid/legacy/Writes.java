@@ -1,6 +1,10 @@
 package io.ibid.legacy;
 
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.legacy.LegacySelection;
+import io.ibid.core.query.legacy.LegacyWrites;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.legacy.DocumentEdit.Change;
 import java.util.ArrayList;
@@ -24,7 +28,7 @@ final class Writes {
         Value.Struct arguments = Value.Struct.builder()
                 .put("document", PlainContent.value(content))
                 .build();
-        String insert = "INSERT INTO " + Selection.name(collection) + " " + strategy.clause();
+        String insert = "INSERT INTO " + LegacySelection.name(collection) + " " + strategy.clause();
         return counters.isEmpty()
                 ? inserted(runner, insert, arguments)
                 : runner.together(transaction -> {
@@ -63,7 +67,7 @@ final class Writes {
 
     /** Lets the application change the selected documents, and writes what it did. */
     static Map<DittoDocumentId, List<DittoUpdateResult>> update(
-            Runner runner, Selection selection, Consumer<List<DittoMutableDocument>> changes) {
+            Runner runner, LegacySelection selection, Consumer<List<DittoMutableDocument>> changes) {
         return runner.together(transaction -> {
             List<DocumentEdit> edits = transaction.run(selection.select(), selection.arguments()).rows().stream()
                     .map(row -> new DocumentEdit(new DittoDocument(row)))
@@ -111,12 +115,12 @@ final class Writes {
             if (change instanceof Change.Assignment(List<String> path, Value value)) {
                 String parameter = "v" + set.size();
                 arguments.put(parameter, value);
-                set.add(path(path) + " = :" + parameter);
+                set.add(LegacyWrites.field(collection, new Path(path)) + " = :" + parameter);
             } else {
-                unset.add(path(change.path()));
+                unset.add(LegacyWrites.field(collection, new Path(change.path())));
             }
         }
-        String name = Selection.name(collection);
+        String name = LegacySelection.name(collection);
         String statement = "UPDATE " + name
                 + (set.isEmpty() ? "" : " SET " + String.join(", ", set))
                 + (unset.isEmpty() ? "" : " UNSET " + String.join(", ", unset))
@@ -126,28 +130,15 @@ final class Writes {
     }
 
     private static void add(Runner runner, String collection, DittoDocumentId id, Change.Addition addition) {
-        String name = Selection.name(collection);
-        String declared = "PN_COUNTER";
-        for (String step : addition.path().reversed()) {
-            boolean innermost = declared.equals("PN_COUNTER");
-            declared = Selection.name(step) + " " + (innermost ? declared : "MAP (" + declared + ")");
-        }
         Value.Struct arguments = Value.Struct.builder()
                 .put("id", id.toValue())
-                .put("amount", Value.of(addition.amount()))
+                .put("value", Value.of(addition.amount()))
                 .build();
-        runner.run(
-                "UPDATE COLLECTION " + name + " (" + declared + ") APPLY " + path(addition.path())
-                        + " PN_INCREMENT BY :amount WHERE " + name + ".`_id` = :id",
-                arguments);
-    }
-
-    private static String path(List<String> names) {
-        return String.join(".", names.stream().map(Selection::name).toList());
+        runner.run(LegacyWrites.increment(collection, new Path(addition.path()), FieldType.PN_COUNTER), arguments);
     }
 
     /** The only document; null when there is none. */
-    static @Nullable DittoDocument single(Runner runner, Selection selection) {
+    static @Nullable DittoDocument single(Runner runner, LegacySelection selection) {
         List<ResultRow> rows =
                 runner.run(selection.select(), selection.arguments()).rows();
         return rows.isEmpty() ? null : new DittoDocument(rows.getFirst());
@@ -155,7 +146,7 @@ final class Writes {
 
     /** {@link #update} for the only document, if there is one. */
     static List<DittoUpdateResult> updateSingle(
-            Runner runner, Selection selection, DittoSingleMutableDocumentUpdater changes) {
+            Runner runner, LegacySelection selection, DittoSingleMutableDocumentUpdater changes) {
         Objects.requireNonNull(changes, "changes");
         List<DittoUpdateResult> results = new ArrayList<>();
         update(runner, selection, documents -> {

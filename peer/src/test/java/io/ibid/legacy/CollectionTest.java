@@ -188,6 +188,14 @@ class CollectionTest {
     }
 
     @Test
+    void a_path_may_begin_with_the_name_of_its_collection() {
+        cars.upsert(Map.of("_id", 1, "n", 1));
+        cars.findById(1).update(document -> document.get("cars").get("n").set("inner"));
+        assertThat(car(1)).containsEntry("cars", Map.of("n", "inner"));
+        assertThat(((Number) car(1).get("n")).intValue()).isEqualTo(1);
+    }
+
+    @Test
     void an_update_that_throws_changes_nothing_and_the_exception_comes_out() {
         cars.upsert(Map.of("_id", 1, "color", "red"));
         assertThatThrownBy(() -> cars.findAll().update(documents -> {

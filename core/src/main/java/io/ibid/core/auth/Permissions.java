@@ -1,8 +1,8 @@
 package io.ibid.core.auth;
 
-import io.ibid.core.query.data.DocumentAccess;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.DocumentAccess;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,8 +1,8 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.data.Row;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
+import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.execution.Result;
@@ -208,7 +208,9 @@ public final class LiveSelect {
                 null,
                 null,
                 rows == Long.MAX_VALUE ? Command.Range.ALL : firstOf(rows));
-        return Statement.of(statement.text(), statement.options(), all).restrictedLike(statement).execute(source, arguments, limits);
+        return Statement.of(statement.text(), statement.options(), all)
+                .restrictedLike(statement)
+                .execute(source, arguments, limits);
     }
 
     /**

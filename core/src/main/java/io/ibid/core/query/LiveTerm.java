@@ -54,7 +54,8 @@ public final class LiveTerm {
             Expression condition = term.condition();
             List<Criterion> criteria = condition == null ? null : new Criteria(arguments::constant).of(condition);
             if (!term.term().system()) {
-                live.add(new LiveTerm(arguments.statement(), term, conditions.get(term.number()), criteria, layout, parameters));
+                live.add(new LiveTerm(
+                        arguments.statement(), term, conditions.get(term.number()), criteria, layout, parameters));
             }
         }
         return live;

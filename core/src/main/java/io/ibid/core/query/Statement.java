@@ -1,13 +1,13 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.data.Row;
-import io.ibid.core.query.data.RestrictedTarget;
-import io.ibid.core.query.data.RestrictedSource;
-import io.ibid.core.query.data.DocumentAccess;
 import static io.ibid.core.error.ErrorCode.QUERY_PARAMETER;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 import static io.ibid.core.error.ErrorCode.STORE_TRANSACTION_READ_ONLY;
 
+import io.ibid.core.query.data.DocumentAccess;
+import io.ibid.core.query.data.RestrictedSource;
+import io.ibid.core.query.data.RestrictedTarget;
+import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.execution.Adviser;

@@ -47,7 +47,10 @@ class RestrictedOracleTest {
                 List<Value.Struct> readable = twins.fill("c", OracleStore.documents(seed), cases::indexKeys);
                 NaiveStore naive = new NaiveStore();
                 naive.insert(
-                        (Command.Insert) Parser.parse("INSERT INTO c DOCUMENTS (:all)"), List.copyOf(readable), List.of(), false);
+                        (Command.Insert) Parser.parse("INSERT INTO c DOCUMENTS (:all)"),
+                        List.copyOf(readable),
+                        List.of(),
+                        false);
                 for (int i = 0; i < STATEMENTS; i++) {
                     String text = cases.select();
                     Outcome outcome = twins.same(text);
@@ -113,7 +116,8 @@ class RestrictedOracleTest {
                     twins.fill(collection, joinable(twins.random), () -> "(" + String.join(", ", keys.keys()) + ")");
                 }
                 for (int i = 0; i < STATEMENTS; i++) {
-                    String text = new JoinGenerator(seed * STATEMENTS + i).select().text();
+                    String text =
+                            new JoinGenerator(seed * STATEMENTS + i).select().text();
                     Outcome outcome = twins.same(text);
                     twins.same("EXPLAIN " + text);
                     Outcome unrestricted = twins.run(twins.copy, text, null);
@@ -195,7 +199,8 @@ class RestrictedOracleTest {
             insert(whole, collection, documents);
             insert(copy, collection, readable);
             for (int i = readable.isEmpty() ? 0 : (access.seed() + collection.charAt(0)) % 5; i > 0; i--) {
-                Command.CreateIndex create = (Command.CreateIndex) Parser.parse("CREATE INDEX i ON c " + indexKeys.get());
+                Command.CreateIndex create =
+                        (Command.CreateIndex) Parser.parse("CREATE INDEX i ON c " + indexKeys.get());
                 List<IndexShape.Key> keys = create.keys().stream()
                         .map(key -> new IndexShape.Key(new Path(key.names()), key.descending()))
                         .toList();
@@ -245,7 +250,8 @@ class RestrictedOracleTest {
 
         private static Outcome outcome(Result result) {
             try (result) {
-                List<Value.Struct> rows = result.rest().stream().map(ResultRow::value).toList();
+                List<Value.Struct> rows =
+                        result.rest().stream().map(ResultRow::value).toList();
                 return new Outcome(rows, List.copyOf(result.mutatedIds()), result.warnings(), null);
             }
         }

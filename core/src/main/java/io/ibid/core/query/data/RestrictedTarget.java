@@ -31,7 +31,8 @@ public record RestrictedTarget(Target target, DocumentAccess access, WorkLimits 
             String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial) {
         Value given = document.get("_id");
         if (given instanceof Value.Missing) {
-            // The store generates the id. If it is forbidden, the caller undoes the write with the rest of the statement.
+            // The store generates the id. If it is forbidden, the caller undoes the write with the rest of the
+            // statement.
             DocumentId generated = target.insert(collection, document, typing, policy, initial);
             if (generated != null && !access.mayWrite(collection, generated)) {
                 throw denied("Cannot insert a document without an _id into " + collection

@@ -3,6 +3,8 @@ package io.ibid.core.query.legacy;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Conditions of the older language as DQL: {@code &&}, {@code ||}, {@code !}, {@code ==}, {@code !=}, {@code <}, {@code <=}, {@code >},
@@ -34,5 +36,31 @@ public final class LegacyCondition {
      */
     public static String pathToDql(String path, String collection) {
         return Printer.print(new LegacyParser(path, Value.Struct.EMPTY, collection).path());
+    }
+
+    /**
+     * The steps of a path of the older language: a text for each field name, and an integer for each list index. The first is a name.
+     *
+     * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the place in the path
+     */
+    public static List<Value> steps(String path) {
+        List<Value> steps = new ArrayList<>();
+        addSteps(new LegacyParser(path, Value.Struct.EMPTY, "").path(), steps);
+        return steps;
+    }
+
+    private static void addSteps(Expression path, List<Value> steps) {
+        switch (path) {
+            case Expression.Names names -> names.names().forEach(name -> steps.add(Value.of(name)));
+            case Expression.Member member -> {
+                addSteps(member.base(), steps);
+                steps.add(Value.of(member.name()));
+            }
+            case Expression.Subscript subscript -> {
+                addSteps(subscript.base(), steps);
+                steps.add(Value.of(subscript.index()));
+            }
+            default -> throw new AssertionError("not a path: " + path);
+        }
     }
 }

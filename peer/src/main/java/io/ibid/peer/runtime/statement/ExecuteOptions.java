@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param caller on whose behalf
  * @param permissions the statement sees only the documents that they let it read, and fails on a write that they forbid
  */
-public record ExecuteOptions(@Nullable Boolean strict, long timeoutMs, BooleanSupplier cancelled, Caller caller, Permissions permissions) {
+public record ExecuteOptions(
+        @Nullable Boolean strict, long timeoutMs, BooleanSupplier cancelled, Caller caller, Permissions permissions) {
 
     /** All as the parameters say. */
     public static final ExecuteOptions STANDARD = new ExecuteOptions(null, 0, () -> false, Caller.SDK);

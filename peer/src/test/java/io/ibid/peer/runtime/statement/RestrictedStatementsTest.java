@@ -31,7 +31,8 @@ class RestrictedStatementsTest {
 
     @BeforeEach
     void fill() {
-        admin("INSERT INTO orders DOCUMENTS ({'_id':'a1','n':1}), ({'_id':'a2','n':2}), ({'_id':'b1','n':3,'s':'secret'})");
+        admin(
+                "INSERT INTO orders DOCUMENTS ({'_id':'a1','n':1}), ({'_id':'a2','n':2}), ({'_id':'b1','n':3,'s':'secret'})");
         admin("INSERT INTO prices DOCUMENTS ({'_id':'p','n':1})");
         admin("INSERT INTO notes DOCUMENTS ({'_id':'b'})");
         admin("INSERT INTO inbox DOCUMENTS ({'_id':'m','s':'secret'})");
@@ -90,7 +91,8 @@ class RestrictedStatementsTest {
         assertThat(denied("UPDATE orders SET n = 0")).contains("Cannot update document \"a2\" in orders");
         assertThat(denied("DELETE FROM orders")).contains("\"a2\"");
         assertThat(denied("EVICT FROM orders WHERE true")).contains("\"a2\"");
-        assertThat(denied("INSERT INTO orders DOCUMENTS ({'_id':'a3'}), ({'n':1})")).contains("without an _id");
+        assertThat(denied("INSERT INTO orders DOCUMENTS ({'_id':'a3'}), ({'n':1})"))
+                .contains("without an _id");
         assertThat(denied("INSERT INTO orders DOCUMENTS ({'_id':'b1'})").replace("b1", "b9"))
                 .as("the same error whether or not the document exists")
                 .isEqualTo(denied("INSERT INTO orders DOCUMENTS ({'_id':'b9'})"));

@@ -1,6 +1,5 @@
-package io.ibid.legacy;
+package io.ibid.core.query.legacy;
 
-import io.ibid.core.query.legacy.LegacyCondition;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import java.util.List;
  * @param limit how many at most; negative for all
  * @param offset how many are left out before them
  */
-record Selection(
+public record LegacySelection(
         String collection,
         String query,
         String condition,
@@ -25,57 +24,66 @@ record Selection(
         int offset) {
 
     /** All documents. */
-    static Selection all(String collection) {
-        return new Selection(collection, "", "", Value.Struct.EMPTY, List.of(), -1, 0);
+    public static LegacySelection all(String collection) {
+        return new LegacySelection(collection, "", "", Value.Struct.EMPTY, List.of(), -1, 0);
     }
 
     /** Those for which a condition of the older language holds. */
-    static Selection matching(String collection, String query, Value.Struct arguments) {
+    public static LegacySelection matching(String collection, String query, Value.Struct arguments) {
         String condition = LegacyCondition.toDql(query, arguments, collection);
-        return new Selection(collection, query, condition, arguments, List.of(), -1, 0);
+        return new LegacySelection(collection, query, condition, arguments, List.of(), -1, 0);
     }
 
     /** The one with this id. */
-    static Selection of(String collection, DittoDocumentId id) {
-        Value.Struct arguments = Value.Struct.builder().put("id", id.toValue()).build();
+    public static LegacySelection of(String collection, Value id) {
+        Value.Struct arguments = Value.Struct.builder().put("id", id).build();
         return matching(collection, "_id == $args.id", arguments);
     }
 
-    Selection sorted(String path, DittoSortDirection direction) {
+    public LegacySelection sorted(String path, boolean descending) {
         List<String> longer = new ArrayList<>(order);
-        longer.add(LegacyCondition.pathToDql(path, collection)
-                + (direction == DittoSortDirection.Descending ? " DESC" : ""));
-        return new Selection(collection, query, condition, arguments, List.copyOf(longer), limit, offset);
+        longer.add(LegacyCondition.pathToDql(path, collection) + (descending ? " DESC" : ""));
+        return new LegacySelection(collection, query, condition, arguments, List.copyOf(longer), limit, offset);
     }
 
-    Selection limited(int most) {
-        return new Selection(collection, query, condition, arguments, order, most, offset);
+    public LegacySelection limited(int most) {
+        return new LegacySelection(collection, query, condition, arguments, order, most, offset);
     }
 
-    Selection offset(int leftOut) {
-        return new Selection(collection, query, condition, arguments, order, limit, leftOut);
+    public LegacySelection offset(int leftOut) {
+        return new LegacySelection(collection, query, condition, arguments, order, limit, leftOut);
     }
 
     /** Whether it is a part of what matches. */
-    boolean isPart() {
+    public boolean isPart() {
         return limit >= 0 || offset > 0;
     }
 
     /** Reads them; in the order of their ids unless another one is asked for. */
-    String select() {
+    public String select() {
         return statement("SELECT * FROM ") + tail(true);
     }
 
-    /** What partners are asked for: a subscription has neither order nor limits. */
-    String subscription() {
+    /** Gives one row, with the number of matching documents as {@code count}. */
+    public String count() {
+        return statement("SELECT COUNT(*) AS `count` FROM ").toString();
+    }
+
+    /** Gives a row with the {@code _id} of each matching document. */
+    public String ids() {
+        return statement("SELECT " + name(collection) + ".`_id` FROM ").toString();
+    }
+
+    /** What remote peers are asked for: a subscription has neither order nor limits. */
+    public String subscription() {
         return statement("SELECT * FROM ").toString();
     }
 
-    String delete() {
+    public String delete() {
         return statement("DELETE FROM ") + tail(isPart());
     }
 
-    String evict() {
+    public String evict() {
         return statement("EVICT FROM ") + tail(isPart());
     }
 
@@ -100,7 +108,7 @@ record Selection(
     }
 
     /** The name of a collection or field as DQL has it. */
-    static String name(String name) {
+    public static String name(String name) {
         StringBuilder out = new StringBuilder();
         Notation.name(out, name);
         return out.toString();

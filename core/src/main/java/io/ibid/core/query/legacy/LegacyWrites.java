@@ -1,0 +1,69 @@
+package io.ibid.core.query.legacy;
+
+import static io.ibid.core.query.legacy.LegacySelection.name;
+
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The DQL for writes of the legacy APIs. Names are always quoted. A statement that changes one document takes its id as {@code :id}, and
+ * its operand as {@code :value}.
+ */
+public final class LegacyWrites {
+    private LegacyWrites() {}
+
+    /** Inserts the document {@code :value}, or overwrites the fields that it has. */
+    public static String upsert(String collection, SortedMap<Path, FieldType> types) {
+        return "INSERT INTO " + declared(collection, types) + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
+    }
+
+    public static String set(String collection, Path path, FieldType type) {
+        return update(collection, Map.of(path, type), "SET " + field(collection, path) + " = :value");
+    }
+
+    public static String unset(String collection, Path path) {
+        return update(collection, Map.of(), "UNSET " + field(collection, path));
+    }
+
+    /** @param counter {@link FieldType#COUNTER} or {@link FieldType#PN_COUNTER} */
+    public static String increment(String collection, Path path, FieldType counter) {
+        String operation = counter == FieldType.COUNTER ? " INCREMENT" : " PN_INCREMENT";
+        return update(collection, Map.of(path, counter), "APPLY " + field(collection, path) + operation + " BY :value");
+    }
+
+    /** A field to write. It is qualified, because DQL would take a first name that equals the collection's for the collection. */
+    public static String field(String collection, Path path) {
+        return path.keys().stream()
+                .map(LegacySelection::name)
+                .collect(Collectors.joining(".", name(collection) + ".", ""));
+    }
+
+    private static String update(String collection, Map<Path, FieldType> types, String change) {
+        return "UPDATE " + declared(collection, new TreeMap<>(types)) + " " + change + " WHERE " + name(collection)
+                + ".`_id` = :id";
+    }
+
+    /** @param types no path begins another one */
+    private static String declared(String collection, SortedMap<Path, FieldType> types) {
+        return types.isEmpty() ? name(collection) : "COLLECTION " + name(collection) + " " + definitions(types, 0);
+    }
+
+    /** The definitions of paths that agree in their first {@code depth} names. */
+    private static String definitions(SortedMap<Path, FieldType> types, int depth) {
+        SortedMap<String, SortedMap<Path, FieldType>> byName = new TreeMap<>();
+        types.forEach((path, type) -> byName.computeIfAbsent(path.key(depth), unused -> new TreeMap<>())
+                .put(path, type));
+        List<String> definitions = new ArrayList<>();
+        byName.forEach((name, below) -> definitions.add(name(name) + " "
+                + (below.firstKey().depth() == depth + 1
+                        ? below.firstEntry().getValue().name()
+                        : "MAP " + definitions(below, depth + 1))));
+        return "(" + String.join(", ", definitions) + ")";
+    }
+}
