@@ -6,6 +6,8 @@ module ibid.server {
     requires io.helidon.webserver;
     requires io.helidon.webserver.websocket;
     requires io.helidon.websocket;
+    requires org.bouncycastle.pkix;
+    requires org.bouncycastle.provider;
     requires org.slf4j;
 
     provides io.ibid.peer.runtime.HttpListener with

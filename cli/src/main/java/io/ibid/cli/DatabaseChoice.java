@@ -105,9 +105,7 @@ final class DatabaseChoice {
         if (server.hasUrl()) {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
-        if (server.hasApiKey()) {
-            throw CommandFailure.usage("--api-key can only be used with --url");
-        }
+        server.requireNoClientOptions();
         return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
     }
 

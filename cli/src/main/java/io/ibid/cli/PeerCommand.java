@@ -91,8 +91,8 @@ final class PeerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (http == null && options.apiKey() != null) {
-            throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
+        if (http == null) {
+            options.requireNoHttpOptions();
         }
         Address httpAddress = http == null ? null : Address.of("--http", http);
         List<String> listeners = listen.stream()

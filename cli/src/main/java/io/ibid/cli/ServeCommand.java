@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Serve a database: statements over HTTP, and sync with any number of peers.",
             "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C stop it cleanly.",
-            "Logs go to stderr. HTTP listens on loopback only; peers on other machines need --shared-key."
+            "Logs go to stderr. The HTTP port uses TLS unless its address is loopback."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid serve --data /var/lib/ibid --http 127.0.0.1:4080 --peer 127.0.0.1:4040")

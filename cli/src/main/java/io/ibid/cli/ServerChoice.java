@@ -2,6 +2,7 @@ package io.ibid.cli;
 
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.terminal.CommandFailure;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,12 +20,23 @@ final class ServerChoice {
             description = "The API key for --url. Default: the environment variable IBID_API_KEY.")
     private @Nullable String apiKey;
 
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description =
+                    "PEM file of the CA to trust for an https --url, such as the server's DIR/ca.pem. Default: the"
+                            + " system's CAs.")
+    private @Nullable Path ca;
+
     boolean hasUrl() {
         return url != null;
     }
 
-    boolean hasApiKey() {
-        return apiKey != null;
+    /** Refuses the options that mean nothing without a URL. */
+    void requireNoClientOptions() {
+        if (apiKey != null || ca != null) {
+            throw CommandFailure.usage((apiKey != null ? "--api-key" : "--ca") + " can only be used with --url");
+        }
     }
 
     /**
@@ -36,6 +48,6 @@ final class ServerChoice {
         if (url == null) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
-        return new ApiClient(url, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey);
+        return new ApiClient(url, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey, ca);
     }
 }

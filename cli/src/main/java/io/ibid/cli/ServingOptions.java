@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
@@ -48,6 +49,9 @@ final class ServingOptions {
                             + " base64). Connections then use TLS, reject peers without the key, and may leave this machine.")
     private @Nullable Path sharedKey;
 
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     /** What the database is opened with, in addition. */
     DatabaseOptions secured(DatabaseOptions options) {
         Path file = sharedKey;
@@ -66,7 +70,19 @@ final class ServingOptions {
 
     /** The options of the HTTP port that {@code serve} and {@code peer} share. */
     ServerOptions http(Address address) {
-        return new ServerOptions(address.host(), address.port()).operatorKey(apiKey);
+        return new ServerOptions(address.host(), address.port())
+                .operatorKey(apiKey)
+                .tls(tls.choice(address.host()));
+    }
+
+    /** Refuses the options of the HTTP port on a peer that has none. */
+    void requireNoHttpOptions() {
+        if (apiKey != null) {
+            throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
+        }
+        if (tls.isGiven()) {
+            throw CommandFailure.usage("the TLS options can only be used with --http HOST:PORT");
+        }
     }
 
     /** The database's own folder. */
@@ -76,10 +92,5 @@ final class ServingOptions {
 
     String databaseId() {
         return databaseId;
-    }
-
-    @Nullable
-    String apiKey() {
-        return apiKey;
     }
 }

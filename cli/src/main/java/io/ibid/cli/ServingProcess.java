@@ -2,20 +2,27 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.FileErrors;
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.Pem;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.server.tls.TlsChoice;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -67,12 +74,28 @@ final class ServingProcess implements AutoCloseable {
     void http(ServerOptions options) {
         Server server = Server.start(database, options);
         open.push(server);
-        ready.append(" http=http://").append(new Address(server.host(), server.port()));
+        if (options.tls() instanceof TlsChoice.FromOwnAuthority) {
+            publishAuthority();
+        }
+        ready.append(" http=").append(server.scheme()).append("://").append(new Address(server.host(), server.port()));
         String generated = server.generatedApiKey();
         if (generated != null) {
             err.println(
                     "The API key of this server is " + generated + " (it is shown this once; --api-key sets another).");
         }
+    }
+
+    /** Writes the certificate that clients of the HTTP port must trust into the data folder. */
+    private void publishAuthority() {
+        Path file = database.directory().resolveSibling("ca.pem");
+        String pem = Pem.of(CertificateAuthority.open(database.directory(), database.databaseId())
+                .certificate());
+        try {
+            DurableFile.write(file, pem.getBytes(StandardCharsets.US_ASCII), false);
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot write the CA certificate " + file + ": " + FileErrors.reason(e));
+        }
+        err.println("The TLS certificate is from this server's own CA. Clients trust it with: --ca " + file);
     }
 
     /** Asks every partner for what the query selects, until somebody deletes the subscription. */

@@ -119,11 +119,16 @@ class ServeProcessTest {
     }
 
     @Test
-    void an_address_that_others_can_reach_is_refused() {
+    void tls_options_that_contradict_each_other_are_refused() {
         StringWriter out = new StringWriter();
-        assertThat(run(out, "serve", "--data", data(), "--http", "0.0.0.0:0", "--peer", "127.0.0.1:0"))
-                .isEqualTo(1);
-        assertThat(out.toString()).startsWith("error: ").contains("loopback");
+        assertThat(run(out, "serve", "--data", data(), "--tls", "--plain-http")).isEqualTo(2);
+        assertThat(run(out, "serve", "--data", data(), "--tls-cert", "c.pem")).isEqualTo(2);
+        assertThat(run(out, "serve", "--data", data(), "--tls-name", "https://a"))
+                .isEqualTo(2);
+        assertThat(run(out, "peer", "--data", data(), "--tls")).isEqualTo(2);
+        assertThat(out.toString())
+                .contains("--plain-http cannot", "needs --tls-key", "not a DNS name", "only be used with --http");
+        assertThat(folder.resolve("data")).doesNotExist();
     }
 
     @Test

@@ -72,7 +72,12 @@ public final class Server implements HttpServer {
             Features features = new Features(options, databases, key.key(), served, resources::push);
             this.routes = features.routes;
             Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases);
-            this.endpoint = HttpEndpoint.open(options.host(), options.port(), dispatcher, features.sockets);
+            this.endpoint = HttpEndpoint.open(
+                    options.host(),
+                    options.port(),
+                    options.tls().certificates(options.host(), main, options.clock()),
+                    dispatcher,
+                    features.sockets);
         } catch (RuntimeException e) {
             closeFeatures();
             databases.close();
@@ -97,6 +102,11 @@ public final class Server implements HttpServer {
     @Override
     public int port() {
         return endpoint.port();
+    }
+
+    /** {@code https} or {@code http}. */
+    public String scheme() {
+        return endpoint.hasTls() ? "https" : "http";
     }
 
     @Override

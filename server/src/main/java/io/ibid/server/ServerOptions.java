@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import io.ibid.server.tls.TlsChoice;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ public final class ServerOptions {
     private final String host;
     private final int port;
     private @Nullable String operatorKey;
+    private TlsChoice tls = new TlsChoice.LoopbackOnly();
     private boolean acceptsDevices = true;
     private @Nullable String developmentToken;
     private InstantSource clock = InstantSource.system();
@@ -33,6 +35,15 @@ public final class ServerOptions {
 
     public ServerOptions operatorKey(@Nullable String key) {
         operatorKey = key;
+        return this;
+    }
+
+    public TlsChoice tls() {
+        return tls;
+    }
+
+    public ServerOptions tls(TlsChoice choice) {
+        tls = choice;
         return this;
     }
 

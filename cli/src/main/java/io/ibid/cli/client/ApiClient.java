@@ -4,6 +4,7 @@ import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.TrustedCertificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -17,10 +18,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the routes below {@code /api/v5/} of one database, and turns failures into messages for the user. */
@@ -31,20 +36,30 @@ public final class ApiClient implements AutoCloseable {
     private final HttpClient http;
     private final URI base;
     private final @Nullable String apiKey;
+    private final @Nullable Path ca;
+
+    /** A client that trusts the system's CAs. */
+    public ApiClient(String url, @Nullable String database, @Nullable String apiKey) {
+        this(url, database, apiKey, null);
+    }
 
     /**
      * A client for one database of one server.
      *
      * @param url {@code http://host:port}, with or without a path
      * @param database the database to name in the path; null: the one that the URL addresses
+     * @param ca the PEM file of the CAs to trust; null: the system's
      */
-    public ApiClient(String url, @Nullable String database, @Nullable String apiKey) {
+    public ApiClient(String url, @Nullable String database, @Nullable String apiKey, @Nullable Path ca) {
         this.base = base(url, database);
         this.apiKey = apiKey;
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
+        this.ca = ca;
+        HttpClient.Builder client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+        if (ca != null) {
+            client.sslContext(TrustedCertificates.read(ca));
+        }
+        this.http = client.build();
     }
 
     private static URI base(String url, @Nullable String database) {
@@ -134,7 +149,32 @@ public final class ApiClient implements AutoCloseable {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
             return CommandFailure.failure("cannot connect to " + origin());
         }
+        for (Throwable inner = cause; inner != null; inner = inner.getCause()) {
+            if (inner instanceof CertificateException rejected) {
+                return CommandFailure.failure(untrusted(rejected));
+            }
+        }
+        if (cause instanceof SSLException) {
+            return CommandFailure.failure("TLS with " + origin() + " failed: " + cause.getMessage()
+                    + "; if the server runs without TLS, use http://");
+        }
         return CommandFailure.failure("the connection to " + base.getAuthority() + " broke: " + cause);
+    }
+
+    private String untrusted(CertificateException rejected) {
+        String problem = "the certificate of " + origin() + " is not trusted: ";
+        if (!(rejected.getCause() instanceof CertPathBuilderException)) {
+            boolean isWrongName = String.valueOf(rejected.getMessage()).contains("name");
+            return problem
+                    + rejected.getMessage()
+                    + (isWrongName
+                            ? "; use a name that it is valid for, or start the server with --tls-name " + base.getHost()
+                            : "");
+        }
+        return problem
+                + (ca == null
+                        ? "its CA is unknown; pass the CA's certificate, such as the server's ca.pem, with --ca FILE"
+                        : "it was not issued by a CA of --ca " + ca);
     }
 
     /** Reads a response that is no success, and gives what the server says is wrong. */

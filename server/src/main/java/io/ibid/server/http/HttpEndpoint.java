@@ -3,6 +3,7 @@ package io.ibid.server.http;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
+import io.helidon.common.tls.Tls;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRouting;
@@ -11,6 +12,8 @@ import io.helidon.webserver.websocket.WsConfig;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.server.tls.CertificateSource;
+import io.ibid.server.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,17 +36,23 @@ public final class HttpEndpoint implements AutoCloseable {
 
     /**
      * @param port 0 for any free one
+     * @param certificates null for plain HTTP
      * @param requests handles every request but the WebSocket upgrades that {@code sockets} accepts
-     * @throws IbidException {@code transport/identity-required} for an address that others can reach,
-     *     {@code transport/listen-failed} when the port cannot be had
+     * @throws IbidException {@code transport/listen-failed} when the port cannot be had
      */
-    public static HttpEndpoint open(String host, int port, Handler requests, WsRouting.Builder sockets) {
+    public static HttpEndpoint open(
+            String host,
+            int port,
+            @Nullable CertificateSource certificates,
+            Handler requests,
+            WsRouting.Builder sockets) {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
         WebServer server = WebServer.builder()
                 .address(address)
                 .port(port)
+                .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates))
                 .shutdownHook(false)
                 .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
@@ -96,14 +105,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private static InetAddress address(String host, int port) {
         try {
-            InetAddress address = InetAddress.getByName(host);
-            if (!address.isLoopbackAddress()) {
-                throw new IbidException(
-                        ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
-                        "refusing to serve HTTP on " + host + ":" + port
-                                + ": the HTTP server has no TLS, so it serves loopback addresses only; put a reverse proxy in front of it");
-            }
-            return address;
+            return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
             throw listenFailed(host, port, "unknown host", e);
         }
@@ -116,6 +118,10 @@ public final class HttpEndpoint implements AutoCloseable {
     /** The port in use, also when any free one was asked for. */
     public int port() {
         return server.port();
+    }
+
+    public boolean hasTls() {
+        return server.hasTls();
     }
 
     @Override

@@ -27,7 +27,7 @@ final class HttpEndpointTest {
     Path directory;
 
     private static HttpEndpoint open(String host, int port) {
-        return HttpEndpoint.open(host, port, (request, response) -> response.send(), WsRouting.builder());
+        return HttpEndpoint.open(host, port, null, (request, response) -> response.send(), WsRouting.builder());
     }
 
     @Test
@@ -39,15 +39,6 @@ final class HttpEndpointTest {
                             IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TRANSPORT_LISTEN_FAILED))
                     .hasMessageStartingWith("cannot listen on 127.0.0.1:" + port + " for HTTP: address already in use");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
-    void an_address_that_others_can_reach_is_refused(String host) {
-        assertThatThrownBy(() -> open(host, 0))
-                .isInstanceOfSatisfying(
-                        IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TRANSPORT_IDENTITY_REQUIRED))
-                .hasMessageContaining(host + ":0");
     }
 
     @Test

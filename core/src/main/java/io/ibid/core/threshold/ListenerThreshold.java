@@ -1,0 +1,23 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of the HTTP listener's TLS, compression and rate limits. */
+public enum ListenerThreshold implements Threshold {
+    /** Time for a client's whole TLS handshake. */
+    HTTPS_HANDSHAKE_MS(Range.limit(10_000)),
+    /** Age at which a certificate from the server's own CA is replaced. It is valid for three times as long. */
+    HTTPS_CERTIFICATE_RENEWAL_MS(Range.limit(30 * 24 * 3_600_000L)),
+    /** Size of a certificate file or a key file. */
+    HTTPS_PEM_FILE_BYTES(Range.limit(1 << 20));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
+    private final Range range;
+
+    ListenerThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

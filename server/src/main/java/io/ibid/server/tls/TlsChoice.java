@@ -1,0 +1,72 @@
+package io.ibid.server.tls;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.transport.CertificateAuthority;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a listener uses TLS, and with which certificate. */
+public sealed interface TlsChoice {
+
+    /** Plain HTTP, and an error for any address but loopback. */
+    record LoopbackOnly() implements TlsChoice {}
+
+    /** Plain HTTP on any address, for a proxy on another host that terminates TLS. */
+    record BehindProxy() implements TlsChoice {}
+
+    /** A certificate chain and its key in PEM files. */
+    record FromFiles(Path certificate, Path key) implements TlsChoice {}
+
+    /**
+     * A certificate from the main database's CA.
+     *
+     * @param names what it is valid for besides this machine's own names and addresses
+     */
+    record FromOwnAuthority(List<String> names) implements TlsChoice {}
+
+    /**
+     * Loads or issues the certificate of a listener on this host; null for plain HTTP.
+     *
+     * @throws IbidException {@code validation/invalid} for unusable files, {@code transport/identity-required} from {@link LoopbackOnly}
+     */
+    default @Nullable CertificateSource certificates(String host, OpenDatabase main, InstantSource clock) {
+        return switch (this) {
+            case LoopbackOnly plain -> {
+                requireLoopback(host);
+                yield null;
+            }
+            case BehindProxy plain -> null;
+            case FromFiles(Path certificate, Path key) -> new CertificateFiles(certificate, key);
+            case FromOwnAuthority(List<String> names) ->
+                new IssuedCertificate(
+                        CertificateAuthority.open(main.directory(), main.databaseId()),
+                        HostNames.of(host, names),
+                        clock);
+        };
+    }
+
+    /** Whether other machines can reach a listener on this host. False for an unknown host, which the listener reports. */
+    static boolean isExposed(String host) {
+        try {
+            return !InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static void requireLoopback(String host) {
+        if (isExposed(host)) {
+            throw new IbidException(
+                    ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
+                    "refusing to serve plain HTTP on " + host
+                            + ", which other machines can reach; set tlsCertificatePath and"
+                            + " tlsKeyPath, or listen on a loopback address");
+        }
+    }
+}
