@@ -54,6 +54,19 @@ public final class Attachments implements SideChannel {
         collector.start();
     }
 
+    /**
+     * Keeps all contents until {@link #resumeCollection}. Pauses nest.
+     *
+     * @param paused called once the deletions that had begun are complete
+     */
+    public void pauseCollection(Runnable paused) {
+        collector.pause(paused);
+    }
+
+    public void resumeCollection() {
+        collector.resume();
+    }
+
     /** Any thread. A content that is to be taken in. */
     public Upload upload() {
         return new Upload(env.blobs());

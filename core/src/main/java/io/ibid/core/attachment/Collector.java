@@ -38,6 +38,9 @@ final class Collector {
     private final SortedMap<AttachmentId, Long> unneededSinceMs = new TreeMap<>();
     private final Map<AttachmentId, List<Runnable>> leaving = new LinkedHashMap<>();
 
+    /** How many backups are reading the contents. */
+    private int pauses;
+
     private record Candidate(AttachmentId id, BlobTable.Head head, boolean isReferenced) {}
 
     Collector(Inventory inventory, Supplier<Published> published, Writer writer, Pins pins, Fetches fetches) {
@@ -54,6 +57,24 @@ final class Collector {
             start();
             look();
         });
+    }
+
+    /** Begins no further deletion until {@link #resume}, and calls back when none is in flight. */
+    void pause(Runnable paused) {
+        pauses++;
+        afterDeletions(paused);
+    }
+
+    private void afterDeletions(Runnable task) {
+        if (leaving.isEmpty()) {
+            task.run();
+        } else {
+            leaving.values().iterator().next().add(() -> afterDeletions(task));
+        }
+    }
+
+    void resume() {
+        pauses--;
     }
 
     private void look() {
@@ -100,7 +121,7 @@ final class Collector {
         ChannelThreshold grace = candidate.isReferenced()
                 ? ChannelThreshold.ATTACHMENT_PART_GRACE_MS
                 : ChannelThreshold.ATTACHMENT_GRACE_MS;
-        if (grace.isReachedBy(since == null ? 0 : now - since)) {
+        if (grace.isReachedBy(since == null ? 0 : now - since) && pauses == 0) {
             forget(candidate);
         }
     }

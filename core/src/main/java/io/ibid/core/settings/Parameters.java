@@ -111,6 +111,13 @@ public final class Parameters implements Settings {
         return Objects.requireNonNull(current.get());
     }
 
+    /** Whether {@link #set} would put the value into force, rather than only warn. Throws what it would throw. */
+    public static boolean isSettable(String name, Value value) {
+        Parameter<?> parameter = known(name);
+        parameter.domain().accept(name, value);
+        return parameter.effect() != Effect.AT_START;
+    }
+
     @Override
     public Setting set(String name, Value value) {
         Parameter<?> parameter = known(name);

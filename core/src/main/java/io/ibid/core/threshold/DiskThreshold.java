@@ -47,7 +47,9 @@ public enum DiskThreshold implements Threshold {
     /** Closing a store waits this long for dead data to be reclaimed, and leaves the rest to the next process. */
     RECLAIM_AT_CLOSE_MS(Range.tunable(1_000, 0, 20)),
 
-    /** A salvage writes batches of about this size. */
+    /** A backup takes a new cursor after reading this much. */
+    BACKUP_SCAN_BYTES(Range.tunable(16 << 20, 1, 4 << 10)),
+    /** A salvage or a restore writes batches of about this size. */
     SALVAGE_BATCH_BYTES(Range.tunable(1 << 20, 1, 4 << 10)),
 
     /** A check stops after this many findings, and a salvage prints no more lines; its report file has them all. */

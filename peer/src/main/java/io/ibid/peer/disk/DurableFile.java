@@ -55,8 +55,8 @@ public final class DurableFile {
         }
     }
 
-    /** Restricts the new file by permissions or, on Windows, by an access control list. FAT has neither. */
-    private static void createOwnerOnly(Path file) throws IOException {
+    /** Creates an empty file, restricted to its owner by permissions or, on Windows, by an access control list. FAT has neither. */
+    public static void createOwnerOnly(Path file) throws IOException {
         if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             return;

@@ -8,12 +8,15 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.backup.BackupSources;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.LoginFile;
@@ -28,6 +31,7 @@ import io.ibid.peer.runtime.statement.IndexStatements;
 import io.ibid.peer.runtime.statement.LocalWriter;
 import io.ibid.peer.runtime.statement.Rights;
 import io.ibid.peer.runtime.statement.Statements;
+import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.peer.runtime.statement.TransactionOptions;
 import io.ibid.peer.runtime.statement.TransactionScope;
 import io.ibid.peer.runtime.support.SupportBundles;
@@ -75,6 +79,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final Mesh mesh;
     private final AttachmentStore attachments;
     private final BlockingLocalState localState;
+    private final BackupSources backups;
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
     private final RemoteQueryExecutor remoteQueryExecutor;
@@ -117,21 +122,27 @@ public final class OpenDatabase implements AutoCloseable {
             stopThreads();
             throw e;
         }
+        if (options.server()) {
+            loadStoredSettings();
+        }
         DeviceLogs logs = new DeviceLogs(this, options.server());
         this.sync = new SyncControl(database, loop, transport, gate, this::closedError, logs::start);
         this.mesh = new Mesh(database, loop);
+        this.localState =
+                new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
+        Settings settings =
+                options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
         this.statements = new Statements(
                 database,
                 loop,
                 new LocalWriter(database, loop, threads.syncs()),
-                new Administration(database, loop, sync, this::procedures),
+                new Administration(database, settings, loop, sync, this::procedures),
                 calls,
                 this::closedError,
                 new Rights(options.server(), options.directory() == null));
         this.observers = new Observers(database, statements, threads);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
-        this.localState = new BlockingLocalState(
-                database.localState(), loop, calls, this::closedError, statements::refuseNesting);
+        this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
         this.supportBundles = new SupportBundles(
                 database,
                 options,
@@ -162,6 +173,17 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.durable(),
                 directory.scratch(),
                 directory.memory());
+    }
+
+    private void loadStoredSettings() {
+        try {
+            StoredSettings.load(options.databaseId(), database.parameters(), database.localState());
+            loop.runSoon(database::parametersChanged);
+        } catch (Throwable e) {
+            stopThreads();
+            database.close();
+            throw e;
+        }
     }
 
     private Procedures procedures(Caller caller) {
@@ -275,6 +297,11 @@ public final class OpenDatabase implements AutoCloseable {
         return localState;
     }
 
+    /** The database as it is now, held for a backup until the caller closes it. */
+    public BackupSource backupSource() {
+        return backups.open();
+    }
+
     /** The system parameters that are in force. */
     public ParameterValues parameters() {
         return database.parameters().current();
@@ -346,6 +373,7 @@ public final class OpenDatabase implements AutoCloseable {
             sync.close();
             remoteQueryExecutor.close();
             database.liveQueries().stop();
+            backups.close();
             attachments.close();
             stopThreads();
             database.close();
@@ -363,6 +391,10 @@ public final class OpenDatabase implements AutoCloseable {
     private void stopInstance(Throwable cause) {
         LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
         database.writer().makeReadOnly(cause);
+    }
+
+    private void refuseNesting() {
+        statements.refuseNesting();
     }
 
     private void checkOpen() {

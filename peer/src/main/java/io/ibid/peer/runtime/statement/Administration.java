@@ -4,6 +4,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
@@ -14,13 +15,20 @@ import java.util.function.Function;
 /** Runs the statements about the database itself: its parameters, indexes and support bundles. Any thread but the loop's. */
 public final class Administration {
     private final Database database;
+    private final Settings settings;
     private final Loop loop;
     private final SyncControl sync;
     private final Function<Caller, Procedures> procedures;
 
-    public Administration(Database database, Loop loop, SyncControl sync, Function<Caller, Procedures> procedures) {
+    public Administration(
+            Database database,
+            Settings settings,
+            Loop loop,
+            SyncControl sync,
+            Function<Caller, Procedures> procedures) {
         this.procedures = procedures;
         this.database = database;
+        this.settings = settings;
         this.loop = loop;
         this.sync = sync;
     }
@@ -29,7 +37,7 @@ public final class Administration {
     Result run(Statement statement, Value.Struct arguments, StatementLimits limits, Caller caller) {
         return switch (statement.kind().needs()) {
             case SETTINGS -> {
-                Result result = statement.execute(database.parameters(), arguments, limits);
+                Result result = statement.execute(settings, arguments, limits);
                 if (statement.kind() == StatementKind.ALTER_SYSTEM) {
                     sync.parametersChanged();
                 }

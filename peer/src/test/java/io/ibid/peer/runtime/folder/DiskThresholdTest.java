@@ -16,7 +16,11 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.backup.BackupWriter;
+import io.ibid.peer.runtime.backup.Manifest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -58,6 +62,7 @@ class DiskThresholdTest {
         deadDataIsReclaimedAtClose();
         findingsAndLossesAreBounded();
         theLocalStateIsBounded();
+        aBackupContinuesWithNewCursors();
         aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull();
         assertThat(coverage.gaps(DiskThreshold.values())).isEmpty();
     }
@@ -251,6 +256,21 @@ class DiskThresholdTest {
                 database.localState().remove("keys", "a");
                 database.localState().put("keys", "b", value);
                 assertThat(database.localState().list("keys")).containsOnlyKeys("b");
+            }
+        }
+    }
+
+    private void aBackupContinuesWithNewCursors() throws IOException {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary.resolve("backup"), "t"))) {
+            Folders.fill(database, "c", 20, 10);
+            try (BackupSource source = database.backupSource()) {
+                Manifest atOnce = BackupWriter.write(List.of(source), OutputStream.nullOutputStream());
+                try (Tuning.Scope scope =
+                        smallest().with(DiskThreshold.BACKUP_SCAN_BYTES, 100).install()) {
+                    assertThat(BackupWriter.write(List.of(source), OutputStream.nullOutputStream())
+                                    .databases())
+                            .isEqualTo(atOnce.databases());
+                }
             }
         }
     }

@@ -1,0 +1,137 @@
+package io.ibid.core.store;
+
+import static io.ibid.core.threshold.DiskThreshold.BACKUP_SCAN_BYTES;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a store at one commit, with all complete attachments. Written into an empty storage, they make a store that passes the
+ * check. The snapshots stay the caller's. One thread.
+ *
+ * <p>Attachment contents arrive without a commit, so the snapshot of the newest commit may lack some. Their rows come from a second, later
+ * snapshot.
+ */
+public final class Checkpoint {
+    /** A location marker that fits no folder. */
+    private static final String RESTORED = "restored";
+
+    @FunctionalInterface
+    public interface EntryVisitor<E extends Exception> {
+        void visit(byte[] key, byte[] value) throws E;
+    }
+
+    @FunctionalInterface
+    public interface FileVisitor<E extends Exception> {
+        void visit(AttachmentId id, long length) throws E;
+    }
+
+    private final Snapshot tables;
+    private final Snapshot contents;
+    private final long commit;
+
+    /**
+     * @param tables a durable state between two commits
+     * @param contents the same state or any later one
+     */
+    public Checkpoint(Snapshot tables, Snapshot contents) {
+        this.tables = tables;
+        this.contents = contents;
+        this.commit = Metadata.head(tables).commit();
+    }
+
+    /** Makes a store that was loaded from a checkpoint take a new store id when it is first opened, wherever it lies. */
+    public static void markRestored(Batch batch) {
+        batch.put(Keys.meta(Keys.PLACE), new ByteWriter(16).text(RESTORED).toByteArray());
+    }
+
+    public long commit() {
+        return commit;
+    }
+
+    /** Visits all entries in the order of their keys. Attachments that are only partly fetched are left out. */
+    public <E extends Exception> void forEachEntry(EntryVisitor<E> visitor) throws E {
+        byte[] firstContent = Keys.attachments(Keys.BLOB_HEAD);
+        scan(tables, new byte[0], firstContent, visitor);
+        scan(contents, firstContent, Keys.attachments(Keys.BLOB_PRESENT), (byte[] key, byte[] value) -> {
+            if (completeHead(key) != null) {
+                visitor.visit(key, withinCommit(value));
+            }
+        });
+        scan(tables, Keys.attachments(Keys.REFERENCE), null, visitor);
+    }
+
+    /** Visits the complete attachments whose content is in a file. */
+    public <E extends Exception> void forEachFile(FileVisitor<E> visitor) throws E {
+        byte[] heads = Keys.attachments(Keys.BLOB_HEAD);
+        scan(contents, heads, Keys.after(heads), (byte[] key, byte[] value) -> {
+            BlobTable.Head head = completeHead(key);
+            if (head != null && head.isFile()) {
+                visitor.visit(BlobTable.idOf(key), head.length());
+            }
+        });
+    }
+
+    /** The head of the attachment that a row belongs to; null unless the attachment is complete. */
+    private BlobTable.@Nullable Head completeHead(byte[] rowKey) {
+        byte[] key = Keys.attachment(Keys.BLOB_HEAD, BlobTable.idOf(rowKey));
+        byte[] value = contents.get(key);
+        if (value == null) {
+            return null;
+        }
+        BlobTable.Head head = Corruption.read(key, () -> {
+            ByteReader in = new ByteReader(value);
+            in.varint(); // the commit
+            return BlobTable.Head.decode(in);
+        });
+        return head.isWhole() ? head : null;
+    }
+
+    /** An attachment's row begins with the commit at which it was written, which must not lie beyond the checkpoint. */
+    private byte[] withinCommit(byte[] row) {
+        ByteReader in = new ByteReader(row);
+        if (in.varint() <= commit) {
+            return row;
+        }
+        return new ByteWriter(row.length)
+                .varint(commit)
+                .bytes(in.bytes(in.remaining()))
+                .toByteArray();
+    }
+
+    /** Takes a new cursor now and then, because an open one keeps the storage from deleting the files that it has compacted. */
+    private static <E extends Exception> void scan(
+            Snapshot snapshot, byte[] from, byte @Nullable [] to, EntryVisitor<E> visitor) throws E {
+        byte[] next = from;
+        while (next != null) {
+            try (Cursor cursor = snapshot.scan(next, to, false)) {
+                next = visitSome(cursor, visitor);
+            }
+        }
+    }
+
+    /** Returns the key at which to continue, or null at the end. */
+    private static <E extends Exception> byte @Nullable [] visitSome(Cursor cursor, EntryVisitor<E> visitor) throws E {
+        long bytes = 0;
+        while (cursor.next()) {
+            byte[] key = cursor.key();
+            byte[] value = cursor.value();
+            visitor.visit(key, value);
+            bytes += key.length + value.length;
+            if (BACKUP_SCAN_BYTES.isReachedBy(bytes)) {
+                return Arrays.copyOf(key, key.length + 1);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,42 @@
+package io.ibid.peer.runtime.backup;
+
+import java.util.regex.Pattern;
+
+/** The names and markers in a backup, which is a ZIP archive. */
+final class BackupFormat {
+    /** The first entry. It holds the version, in decimal. */
+    static final String VERSION_ENTRY = "ibid-backup";
+
+    static final int VERSION = 1;
+
+    /** The last entry. */
+    static final String MANIFEST_ENTRY = "manifest.json";
+
+    /** The archive's comment, which ends the file: this prefix, then the SHA-256 of all bytes before the digits, in hexadecimal. */
+    static final String CHECKSUM_PREFIX = "ibid backup sha256 ";
+
+    static final int CHECKSUM_DIGITS = 64;
+
+    /** A writer that fails ends its output with this prefix and the cause, since it may have no other way to tell its reader. */
+    static final String FAILURE_PREFIX = "\nibid backup failed: ";
+
+    /** The folder of a database that holds its keys. */
+    static final String AUTH_FOLDER = "ditto_auth";
+
+    /** The names of the files of that folder that a backup may hold. None of them leads out of the folder. */
+    static final Pattern AUTH_FILE = Pattern.compile("(?!place-)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
+
+    private BackupFormat() {}
+
+    static String storeEntry(String databaseId) {
+        return databaseId + "/store";
+    }
+
+    static String attachmentsEntry(String databaseId) {
+        return databaseId + "/attachments";
+    }
+
+    static String authEntry(String databaseId, String file) {
+        return databaseId + "/auth/" + file;
+    }
+}

@@ -1,0 +1,182 @@
+package io.ibid.peer.runtime.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.runtime.Release;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All attachments of a database share
+ * one ZIP entry, because a ZIP writer remembers each entry until the end. One use.
+ */
+public final class BackupWriter {
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    private final ChecksumOutput checksum;
+    private final ZipOutputStream zip;
+    private final DataOutputStream data;
+
+    private BackupWriter(OutputStream out) {
+        this.checksum = new ChecksumOutput(out);
+        this.zip = new ZipOutputStream(checksum);
+        this.data = new DataOutputStream(new BufferedOutputStream(zip, BLOCK_BYTES));
+    }
+
+    /**
+     * Writes the databases into the stream. Closes neither.
+     *
+     * @throws IOException when the stream fails
+     * @throws IbidException when a database cannot be read; the stream then ends with the message, which {@link BackupFile} reports
+     */
+    public static Manifest write(List<BackupSource> sources, OutputStream out) throws IOException {
+        try {
+            return new BackupWriter(out).writeAll(sources);
+        } catch (IbidException e) {
+            try {
+                out.write((BackupFormat.FAILURE_PREFIX + e.getMessage()).getBytes(UTF_8));
+                out.flush();
+            } catch (IOException unreported) {
+                e.addSuppressed(unreported);
+            }
+            throw e;
+        }
+    }
+
+    private Manifest writeAll(List<BackupSource> sources) throws IOException {
+        Instant createdAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        writeFile(BackupFormat.VERSION_ENTRY, (BackupFormat.VERSION + "\n").getBytes(UTF_8));
+        List<Manifest.Database> databases = new ArrayList<>();
+        for (BackupSource source : sources) {
+            try {
+                databases.add(writeDatabase(source));
+            } catch (IbidException e) {
+                String cause = e.code() == ErrorCode.STORE_CLOSED ? "it was closed meanwhile" : e.getMessage();
+                throw new IbidException(
+                        e.code(), "Cannot back up the database " + source.databaseId() + ": " + cause, e);
+            }
+        }
+        Manifest manifest = new Manifest(createdAt, Release.VERSION, databases);
+        writeFile(BackupFormat.MANIFEST_ENTRY, manifest.toJson().getBytes(UTF_8));
+        zip.setComment(BackupFormat.CHECKSUM_PREFIX + ChecksumOutput.PLACEHOLDER);
+        zip.close();
+        checksum.finish();
+        return manifest;
+    }
+
+    private Manifest.Database writeDatabase(BackupSource source) throws IOException {
+        String id = source.databaseId();
+        SortedMap<String, byte[]> authFiles = readAuthFiles(source.authFolder());
+        for (var file : authFiles.entrySet()) {
+            writeFile(BackupFormat.authEntry(id, file.getKey()), file.getValue());
+        }
+        long entries = writeStore(source);
+        long files = writeAttachments(source);
+        return new Manifest.Database(id, source.checkpoint().commit(), entries, files, List.copyOf(authFiles.keySet()));
+    }
+
+    private static SortedMap<String, byte[]> readAuthFiles(Path folder) {
+        SortedMap<String, byte[]> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString();
+                if (BackupFormat.AUTH_FILE.matcher(name).matches() && Files.isRegularFile(file)) {
+                    contents.put(name, Files.readAllBytes(file));
+                }
+            }
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read the keys in " + folder + ": " + e, e);
+        }
+        return contents;
+    }
+
+    private long writeStore(BackupSource source) throws IOException {
+        long[] entries = {0};
+        beginEntry(BackupFormat.storeEntry(source.databaseId()), Deflater.BEST_SPEED);
+        source.checkpoint().forEachEntry((key, value) -> {
+            data.writeInt(key.length);
+            data.write(key);
+            data.writeInt(value.length);
+            data.write(value);
+            entries[0]++;
+        });
+        endEntry();
+        return entries[0];
+    }
+
+    /** Most large attachments are compressed already. */
+    private long writeAttachments(BackupSource source) throws IOException {
+        long[] files = {0};
+        beginEntry(BackupFormat.attachmentsEntry(source.databaseId()), Deflater.NO_COMPRESSION);
+        source.checkpoint().forEachFile((id, length) -> {
+            data.write(id.bytes());
+            data.writeLong(length);
+            copyContent(source.blobs(), id, length);
+            files[0]++;
+        });
+        endEntry();
+        return files[0];
+    }
+
+    /** Verifies the content on the way. Unlike the store's blocks, a file has no checksum that reading it would check. */
+    private void copyContent(Blobs blobs, AttachmentId id, long length) throws IOException {
+        ContentDigest digest = new ContentDigest();
+        try (Blobs.Reading file = blobs.open(id.toString())) {
+            if (file == null) {
+                throw damaged(id, "missing");
+            }
+            for (long at = 0; at < length; at += BLOCK_BYTES) {
+                byte[] block = new byte[(int) Math.min(BLOCK_BYTES, length - at)];
+                if (file.read(at, block, 0, block.length) < block.length) {
+                    throw damaged(id, "truncated");
+                }
+                digest.update(block);
+                data.write(block);
+            }
+        }
+        if (!digest.finish().equals(id)) {
+            throw damaged(id, "damaged");
+        }
+    }
+
+    private static IbidException damaged(AttachmentId id, String how) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT,
+                "the file of the attachment " + id + " is " + how + "; stop the process and run ibid check --salvage");
+    }
+
+    private void writeFile(String name, byte[] content) throws IOException {
+        beginEntry(name, Deflater.BEST_SPEED);
+        data.write(content);
+        endEntry();
+    }
+
+    private void beginEntry(String name, int level) throws IOException {
+        zip.setLevel(level);
+        zip.putNextEntry(new ZipEntry(name));
+    }
+
+    private void endEntry() throws IOException {
+        data.flush();
+        zip.closeEntry();
+    }
+}

@@ -1,0 +1,129 @@
+package io.ibid.peer.runtime.backup;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+
+/**
+ * What a backup holds.
+ *
+ * @param release the version of the software that wrote it
+ * @param databases a server's main database comes first
+ */
+public record Manifest(Instant createdAt, String release, List<Database> databases) {
+    /**
+     * @param entries the number of entries of its store
+     * @param attachmentFiles the number of attachments that are too large to be in the store
+     * @param authFiles the names of its key files
+     */
+    public record Database(String id, long commit, long entries, long attachmentFiles, List<String> authFiles) {
+        private Value toValue() {
+            return Value.Struct.builder()
+                    .put("id", Value.of(id))
+                    .put("commit", Value.of(commit))
+                    .put("entries", Value.of(entries))
+                    .put("attachmentFiles", Value.of(attachmentFiles))
+                    .put(
+                            "authFiles",
+                            new Value.Array(
+                                    authFiles.stream().<Value>map(Value::of).toList()))
+                    .build();
+        }
+
+        private static Database parse(Value json) {
+            String id = text(field(json, "id"));
+            if (!DatabaseOptions.peer(null, id).databaseId().equals(id)) {
+                throw new MalformedException("the database id " + id + " is not in lower case");
+            }
+            return new Database(
+                    id,
+                    number(field(json, "commit")),
+                    number(field(json, "entries")),
+                    number(field(json, "attachmentFiles")),
+                    list(field(json, "authFiles")).stream()
+                            .map(Database::authFile)
+                            .toList());
+        }
+
+        private static String authFile(Value json) {
+            String name = text(json);
+            if (!BackupFormat.AUTH_FILE.matcher(name).matches()) {
+                throw new MalformedException(Json.write(json) + " is not the name of a key file");
+            }
+            return name;
+        }
+    }
+
+    public List<String> databaseIds() {
+        return databases.stream().map(Database::id).toList();
+    }
+
+    String toJson() {
+        return Json.write(Value.Struct.builder()
+                .put("createdAt", Value.of(createdAt.toString()))
+                .put("release", Value.of(release))
+                .put(
+                        "databases",
+                        new Value.Array(
+                                databases.stream().map(Database::toValue).toList()))
+                .build());
+    }
+
+    /** @throws io.ibid.core.error.IbidException if a field is missing or invalid, such as a name that would lead out of a folder */
+    static Manifest parse(byte[] utf8) {
+        Value json = Json.parse(utf8);
+        Manifest manifest = new Manifest(
+                time(field(json, "createdAt")),
+                text(field(json, "release")),
+                list(field(json, "databases")).stream().map(Database::parse).toList());
+        List<String> ids = manifest.databaseIds();
+        if (ids.isEmpty() || ids.stream().distinct().count() < ids.size()) {
+            throw new MalformedException("it lists no database, or one twice");
+        }
+        return manifest;
+    }
+
+    private static Value field(Value json, String name) {
+        if (json instanceof Value.Struct object && object.indexOf(name) >= 0) {
+            return object.get(name);
+        }
+        throw new MalformedException("the field " + name + " is missing");
+    }
+
+    private static String text(Value json) {
+        if (json instanceof Value.Text(String text)) {
+            return text;
+        }
+        throw unexpected(json, "string");
+    }
+
+    private static long number(Value json) {
+        if (json instanceof Value.Int(long number)) {
+            return number;
+        }
+        throw unexpected(json, "whole number");
+    }
+
+    private static List<Value> list(Value json) {
+        if (json instanceof Value.Array(List<Value> elements)) {
+            return elements;
+        }
+        throw unexpected(json, "list");
+    }
+
+    private static Instant time(Value json) {
+        try {
+            return Instant.parse(text(json));
+        } catch (DateTimeParseException e) {
+            throw unexpected(json, "time");
+        }
+    }
+
+    private static MalformedException unexpected(Value json, String type) {
+        return new MalformedException(Json.write(json) + " is not a " + type);
+    }
+}

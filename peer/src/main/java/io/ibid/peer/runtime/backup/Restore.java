@@ -1,0 +1,148 @@
+package io.ibid.peer.runtime.backup;
+
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.check.BatchedWrites;
+import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.folder.RestoreStaging;
+import io.ibid.peer.runtime.folder.Salvage;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.ZipException;
+
+/** Makes the databases of a backup in a data folder. All of them are built and checked before the first one gets its name. One use. */
+public final class Restore {
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    /** What to do with a database that was already inconsistent when it was backed up. */
+    public enum OnDamage {
+        REFUSE,
+        SALVAGE
+    }
+
+    private final BackupFile backup;
+    private final OnDamage onDamage;
+    private final List<String> losses = new ArrayList<>();
+
+    private Restore(BackupFile backup, OnDamage onDamage) {
+        this.backup = backup;
+        this.onDamage = onDamage;
+    }
+
+    /**
+     * Restores each database as {@code dataFolder/ID}. A failure leaves nothing behind.
+     *
+     * @return sentences about what a salvage has dropped
+     * @throws IbidException {@code io/already-exists} if the data folder has one of the databases, {@code store/corrupt} if one fails its check
+     */
+    public static List<String> run(BackupFile backup, Path dataFolder, OnDamage onDamage) throws IOException {
+        Restore restore = new Restore(backup, onDamage);
+        Manifest manifest = backup.manifest();
+        try (RestoreStaging staging = new RestoreStaging(dataFolder, backup.checksum(), manifest.databaseIds())) {
+            if (!staging.isVerified()) {
+                staging.begin();
+                for (Manifest.Database database : manifest.databases()) {
+                    restore.build(database, staging.folderOf(database.id()));
+                }
+            }
+            staging.publish();
+        }
+        return restore.losses;
+    }
+
+    private void build(Manifest.Database database, Path folder) throws IOException {
+        DatabaseOptions options = DatabaseOptions.peer(folder, database.id());
+        loadAuthFiles(database, folder);
+        try (DatabaseDirectory directory = new DatabaseDirectory(options)) {
+            loadStore(database, directory.durable());
+            loadAttachments(database, directory.blobs());
+        } catch (ZipException | EOFException | IllegalArgumentException e) {
+            throw BackupFile.damaged("the database " + database.id() + " cannot be decoded: " + e);
+        }
+        List<Finding> findings = Inspection.run(options);
+        if (!findings.isEmpty() && onDamage == OnDamage.SALVAGE) {
+            Salvage.run(folder, database.id()).losses().forEach(loss -> losses.add(database.id() + ": " + loss));
+            findings = Inspection.run(options);
+        }
+        if (!findings.isEmpty()) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the database " + database.id() + " was damaged when it was backed up (" + findings.getFirst() + ")"
+                            + (onDamage == OnDamage.REFUSE ? "; add --salvage to restore what is intact" : ""));
+        }
+    }
+
+    private void loadAuthFiles(Manifest.Database database, Path folder) throws IOException {
+        Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
+        DurableDirectory.createPrivate(folder);
+        DurableDirectory.createPrivate(auth);
+        for (String file : database.authFiles()) {
+            DurableFile.createSecret(auth.resolve(file), backup.readSmall(BackupFormat.authEntry(database.id(), file)));
+        }
+    }
+
+    private void loadStore(Manifest.Database database, Storage storage) throws IOException {
+        BatchedWrites writes = new BatchedWrites(storage);
+        try (DataInputStream in = backup.stream(BackupFormat.storeEntry(database.id()))) {
+            byte[] previous = new byte[0];
+            for (long entry = 0; entry < database.entries(); entry++) {
+                byte[] key = readBytes(in, in.readInt());
+                if (Arrays.compareUnsigned(previous, key) >= 0) {
+                    throw new ZipException("its keys are out of order");
+                }
+                writes.batch().put(key, readBytes(in, in.readInt()));
+                previous = key;
+            }
+            expectEnd(in);
+        }
+        Checkpoint.markRestored(writes.batch());
+        writes.flush();
+    }
+
+    private void loadAttachments(Manifest.Database database, Blobs blobs) throws IOException {
+        try (DataInputStream in = backup.stream(BackupFormat.attachmentsEntry(database.id()))) {
+            byte[] block = new byte[BLOCK_BYTES];
+            for (long number = 0; number < database.attachmentFiles(); number++) {
+                AttachmentId id = AttachmentId.of(readBytes(in, AttachmentId.LENGTH));
+                try (Blobs.Writing file = blobs.append()) {
+                    for (long left = in.readLong(); left > 0; left -= BLOCK_BYTES) {
+                        int count = (int) Math.min(BLOCK_BYTES, left);
+                        in.readFully(block, 0, count);
+                        file.write(block, 0, count);
+                    }
+                    file.finish(id.toString());
+                }
+            }
+            expectEnd(in);
+        }
+    }
+
+    /** Allocates no more than the stream holds, whatever the length says. */
+    private static byte[] readBytes(DataInputStream in, int length) throws IOException {
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException();
+        }
+        return bytes;
+    }
+
+    private static void expectEnd(DataInputStream in) throws IOException {
+        if (in.read() >= 0) {
+            throw new ZipException("it holds more than the manifest says");
+        }
+    }
+}

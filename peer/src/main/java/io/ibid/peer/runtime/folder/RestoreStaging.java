@@ -1,0 +1,120 @@
+package io.ibid.peer.runtime.folder;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The folder {@code .ibid_restore} of a data folder, in which a restore builds its databases. No database id has that name, so nothing opens
+ * what a killed restore has left, and the next restore removes it.
+ *
+ * <p>Several folders cannot be renamed atomically. So a marker first records that all are verified, and a restore of the same backup that finds
+ * the marker only completes the renames. The first database, which lists a server's others, is renamed last.
+ */
+public final class RestoreStaging implements AutoCloseable {
+    private final Path dataFolder;
+    private final Path root;
+    private final Path databases;
+    private final Path marker;
+    private final byte[] backupId;
+    private final List<String> databaseIds;
+
+    /** The innermost folder on the way to {@link #root} that was there before. */
+    private final Path existing;
+
+    private final DirectoryLock lock;
+
+    /**
+     * @param backupId tells this backup from others
+     * @throws IbidException {@code store/persistence-directory-locked} while another restore into the folder runs
+     */
+    public RestoreStaging(Path dataFolder, String backupId, List<String> databaseIds) {
+        this.dataFolder = dataFolder.toAbsolutePath().normalize();
+        this.root = this.dataFolder.resolve(".ibid_restore");
+        this.databases = root.resolve("databases");
+        this.marker = root.resolve("verified");
+        this.backupId = backupId.getBytes(US_ASCII);
+        this.databaseIds = databaseIds;
+        this.existing = Stream.iterate(this.dataFolder, Path::getParent)
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow();
+        this.lock = DirectoryLock.acquire(root);
+    }
+
+    /** Whether an interrupted restore of this backup has only its renames left to do. */
+    public boolean isVerified() throws IOException {
+        return Files.exists(marker) && Arrays.equals(Files.readAllBytes(marker), backupId);
+    }
+
+    /** Removes what an earlier restore has left, and makes sure that all names are free. */
+    public void begin() throws IOException {
+        Files.deleteIfExists(marker);
+        FileTree.delete(databases);
+        for (String id : databaseIds) {
+            requireFree(dataFolder.resolve(id));
+        }
+    }
+
+    /** Where to build a database. */
+    public Path folderOf(String databaseId) {
+        return databases.resolve(databaseId);
+    }
+
+    /** Gives the databases their names. */
+    public void publish() throws IOException {
+        DurableFile.write(marker, backupId, false);
+        for (String id : databaseIds.reversed()) {
+            if (Files.exists(folderOf(id))) {
+                requireFree(dataFolder.resolve(id));
+                Files.deleteIfExists(dataFolder.resolve(id));
+                DurableFile.move(folderOf(id), dataFolder.resolve(id));
+            }
+        }
+        Files.delete(marker);
+    }
+
+    /** An empty folder counts as free. */
+    private static void requireFree(Path target) throws IOException {
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !isEmptyFolder(target)) {
+            throw new IbidException(
+                    ErrorCode.IO_ALREADY_EXISTS,
+                    target
+                            + " already exists, and a restore replaces nothing; move it away, or choose another data folder");
+        }
+    }
+
+    private static boolean isEmptyFolder(Path path) throws IOException {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.findAny().isEmpty();
+        }
+    }
+
+    /** Removes the staging folder and the empty folders that were created for it, unless renames are left to do. */
+    @Override
+    public void close() {
+        try (lock) {
+            if (Files.exists(marker)) {
+                return;
+            }
+            FileTree.delete(databases);
+            lock.closeAndDelete();
+        }
+        Path folder = root;
+        while (folder != null && !folder.equals(existing) && folder.toFile().delete()) {
+            folder = folder.getParent();
+        }
+    }
+}

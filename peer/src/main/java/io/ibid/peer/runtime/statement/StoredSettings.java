@@ -1,0 +1,116 @@
+package io.ibid.peer.runtime.statement;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.execution.Settings;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.BlockingLocalState;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * A server's system parameters: what ALTER SYSTEM sets is stored before it takes effect, and wins over the environment and the configuration
+ * at later starts, until it is reset. Any thread but the loop's.
+ */
+public final class StoredSettings implements Settings {
+    private static final Logger LOG = Logs.of(StoredSettings.class);
+    private static final String NAMESPACE = "settings";
+
+    private final Parameters parameters;
+    private final BlockingLocalState state;
+
+    /** Makes changes take effect in the order in which they were stored. */
+    private final ReentrantLock changing = new ReentrantLock();
+
+    public StoredSettings(Parameters parameters, BlockingLocalState state) {
+        this.parameters = parameters;
+        this.state = state;
+    }
+
+    /** Puts the stored values into force, while the database opens. A value that this version refuses stays stored, and is ignored. */
+    public static void load(String databaseId, Parameters parameters, LocalState state) {
+        state.list(NAMESPACE).forEach((name, value) -> {
+            try {
+                apply(databaseId, parameters, name, value);
+            } catch (IbidException refused) {
+                LOG.warn(
+                        "Ignoring the stored setting {} of the database {}: {}. ALTER SYSTEM RESET ALL removes all stored settings",
+                        name,
+                        databaseId,
+                        refused.getMessage());
+            }
+        });
+    }
+
+    private static void apply(String databaseId, Parameters parameters, String name, Value value) {
+        Value configured = parameters.show(name).value();
+        boolean isConfigured = parameters.notStandard().stream()
+                .anyMatch(setting -> setting.name().equals(name));
+        Setting stored = parameters.set(name, value);
+        if (stored.warning() != null) {
+            LOG.warn("The stored setting {} of the database {}: {}", name, databaseId, stored.warning());
+        }
+        if (isConfigured && !stored.value().equals(configured)) {
+            LOG.warn(
+                    "{} is {} in the database {}, as ALTER SYSTEM has set it, and not the configured {}. ALTER SYSTEM RESET {} returns to that",
+                    name,
+                    Json.write(stored.value()),
+                    databaseId,
+                    Json.write(configured),
+                    name);
+        }
+    }
+
+    @Override
+    public Setting set(String name, Value value) {
+        if (!Parameters.isSettable(name, value)) {
+            return parameters.set(name, value); // changes nothing, and says why
+        }
+        return change(() -> {
+            state.put(NAMESPACE, name, value);
+            return parameters.set(name, value);
+        });
+    }
+
+    @Override
+    public Setting reset(String name) {
+        return change(() -> {
+            state.remove(NAMESPACE, parameters.show(name).name());
+            return parameters.reset(name);
+        });
+    }
+
+    @Override
+    public List<Setting> resetAll() {
+        return change(() -> {
+            LocalState.Update removals = new LocalState.Update();
+            state.list(NAMESPACE).keySet().forEach(name -> removals.remove(NAMESPACE, name));
+            state.update(removals);
+            return parameters.resetAll();
+        });
+    }
+
+    private <T> T change(Supplier<T> change) {
+        changing.lock();
+        try {
+            return change.get();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    @Override
+    public Setting show(String name) {
+        return parameters.show(name);
+    }
+
+    @Override
+    public List<Setting> showAll() {
+        return parameters.showAll();
+    }
+}

@@ -1,0 +1,72 @@
+package io.ibid.peer.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoredSettingsTest {
+    @TempDir
+    private Path folder;
+
+    private OpenDatabase server() {
+        return OpenDatabase.open(DatabaseOptions.server(folder, "t").under(Map.of("DITTO_TOMBSTONE_TTL_HOURS", "100")));
+    }
+
+    private static String run(OpenDatabase database, String statement) {
+        try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
+            return Json.write(execution.rest().getFirst().value());
+        }
+    }
+
+    @Test
+    void a_server_keeps_what_was_set_over_the_environment_until_it_is_reset() {
+        try (OpenDatabase database = server()) {
+            run(database, "ALTER SYSTEM SET TOMBSTONE_TTL_HOURS = 5");
+            run(database, "ALTER SYSTEM SET user_collection_sync_scopes = {drafts: 'LocalPeerOnly'}");
+            run(database, "ALTER SYSTEM SET sync_batch_window_ms = 1");
+            assertThatThrownBy(() -> run(database, "ALTER SYSTEM SET tombstone_ttl_hours = 0"))
+                    .hasMessageContaining("from 1");
+        }
+        try (OpenDatabase database = server()) {
+            assertThat(run(database, "SHOW tombstone_ttl_hours")).endsWith(":5}");
+            assertThat(run(database, "SHOW sync_batch_window_ms")).endsWith(":20}");
+            assertThat(run(database, "ALTER SYSTEM RESET tombstone_ttl_hours")).endsWith(":100}");
+        }
+        try (OpenDatabase database = server()) {
+            assertThat(run(database, "SHOW tombstone_ttl_hours")).endsWith(":100}");
+            assertThat(run(database, "SHOW user_collection_sync_scopes")).contains("drafts");
+        }
+    }
+
+    @Test
+    void stored_settings_that_this_version_refuses_are_ignored_and_reset_all_removes_them() {
+        try (OpenDatabase database = server()) {
+            database.localState().put("settings", "a_parameter_of_another_version", Value.of(1));
+            database.localState().put("settings", "days_between_reaping", Value.of("daily"));
+            run(database, "ALTER SYSTEM SET dql_strict_mode = true");
+        }
+        try (OpenDatabase database = server()) {
+            assertThat(run(database, "SHOW days_between_reaping")).endsWith(":1}");
+            assertThat(run(database, "SHOW dql_strict_mode")).endsWith(":true}");
+            run(database, "ALTER SYSTEM RESET ALL");
+            assertThat(database.localState().list("settings")).isEmpty();
+        }
+    }
+
+    @Test
+    void a_device_stores_nothing() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(folder, "t"))) {
+            run(database, "ALTER SYSTEM SET dql_strict_mode = true");
+            assertThat(database.localState().list("settings")).isEmpty();
+        }
+    }
+}
