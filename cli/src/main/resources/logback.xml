@@ -1,4 +1,4 @@
-<!-- Warnings and errors go to stderr, in one line each; --log-level, or -Dibid.log=INFO or DEBUG (in IBID_JAVA_OPTIONS) shows more. -->
+<!-- Warnings and errors go to stderr, in one line each; the option log-level, or -Dibid.log=INFO or DEBUG (in IBID_JAVA_OPTIONS) shows more. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
