@@ -6,7 +6,9 @@ import io.ibid.legacy.DittoIdentity;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.Login;
+import io.ibid.peer.transport.LoginRejectedException;
+import io.ibid.peer.transport.LoginRenewal;
 import io.ibid.peer.transport.ServerAddress;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -32,7 +34,7 @@ public final class DittoAuthenticator {
     private final ServerAddress server;
     private final Stages stages;
     private final Watches watches;
-    private final LoginWatch watch;
+    private final LoginRenewal renewal;
     private final Supplier<Ditto> ditto;
     private volatile @Nullable ExpirationHandler handler;
     /** Tells the callback of version 4, when there is one, of other statuses. */
@@ -45,11 +47,11 @@ public final class DittoAuthenticator {
         this.stages = stages;
         this.watches = watches;
         this.ditto = ditto;
-        this.watch = new LoginWatch(
+        this.renewal = new LoginRenewal(
                 "ibid-" + database.databaseId() + "-login",
                 () -> database.sync().logins().current(server),
                 this::expires);
-        database.sync().logins().whenRefused(watch::look);
+        database.sync().logins().expect(server, renewal::onLoginChanged);
     }
 
     /** Called when a login is needed. */
@@ -150,8 +152,8 @@ public final class DittoAuthenticator {
      * Logs in. If sync is active, sync with the server starts at once.
      *
      * @param token the credential that identifies the user to the provider
-     * @param provider verifies the token; use {@link DittoAuthenticationProvider#development} for the token of
-     *     {@code ibid serve --dev-token}
+     * @param provider verifies the token: {@link DittoAuthenticationProvider#custom} names one of the server's providers, and
+     *     {@link DittoAuthenticationProvider#development} stands for {@code ibid serve --dev-token}
      * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage: {@link LoginResult#exception}
      *     then holds {@code authentication/failed-to-authenticate}
      */
@@ -209,9 +211,10 @@ public final class DittoAuthenticator {
 
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
         try {
-            Logins.Login login = database.sync().logins().login(server, provider.rawValue(), token);
-            watch.look();
+            Login login = database.sync().logins().login(server, provider.rawValue(), token);
             return new LoginResult(login.clientInfo(), null);
+        } catch (LoginRejectedException e) {
+            return new LoginResult(e.clientInfo(), DittoException.of(e));
         } catch (IbidException e) {
             return new LoginResult(null, DittoException.of(e));
         } catch (IOException e) {
@@ -261,12 +264,12 @@ public final class DittoAuthenticator {
 
     /** Sync is active. */
     void started() {
-        watch.start();
+        renewal.start();
     }
 
     /** Sync is not active any more. */
     void stopped() {
-        watch.stop();
+        renewal.stop();
     }
 
     /** Stops sync and forgets the login. The documents stay on this device. */
@@ -294,7 +297,7 @@ public final class DittoAuthenticator {
 
     /** Returns the current authentication status. A login from an earlier process counts. */
     public DittoAuthenticationStatus getStatus() {
-        Logins.Login login = database.sync().logins().current(server);
+        Login login = database.sync().logins().current(server);
         return login == null ? NOBODY : new DittoAuthenticationStatus(true, login.userId());
     }
 

@@ -18,13 +18,16 @@ public final class DittoConfig {
     private final @Nullable String persistenceDirectory;
     private final Experimental experimental;
     private final Map<String, @Nullable Object> systemParameters;
+    private final @Nullable Path serverCaFile;
 
     private DittoConfig(
             String databaseId,
             Connect connect,
             @Nullable String persistenceDirectory,
             Experimental experimental,
-            Map<String, ?> systemParameters) {
+            Map<String, ?> systemParameters,
+            @Nullable Path serverCaFile) {
+        this.serverCaFile = serverCaFile;
         this.experimental = experimental;
         this.systemParameters = Collections.unmodifiableMap(new TreeMap<>(systemParameters));
         this.databaseId = databaseId;
@@ -65,6 +68,11 @@ public final class DittoConfig {
         return systemParameters;
     }
 
+    /** Returns the file of {@link Builder#serverCaFile}, or null if the system's CAs are trusted. */
+    public @Nullable Path getServerCaFile() {
+        return serverCaFile;
+    }
+
     /** A copy with other system parameters; see {@link Builder#systemParameters}. */
     public DittoConfig withSystemParameters(Map<String, ?> other) {
         return new DittoConfig(
@@ -72,7 +80,8 @@ public final class DittoConfig {
                 connect,
                 persistenceDirectory,
                 experimental,
-                Objects.requireNonNull(other, "systemParameters"));
+                Objects.requireNonNull(other, "systemParameters"),
+                serverCaFile);
     }
 
     /** A copy with another database id. */
@@ -82,7 +91,8 @@ public final class DittoConfig {
                 connect,
                 persistenceDirectory,
                 experimental,
-                systemParameters);
+                systemParameters,
+                serverCaFile);
     }
 
     /** A copy that connects in another way. */
@@ -92,12 +102,13 @@ public final class DittoConfig {
                 Objects.requireNonNull(other, "connect"),
                 persistenceDirectory,
                 experimental,
-                systemParameters);
+                systemParameters,
+                serverCaFile);
     }
 
     /** A copy with another persistence directory; null selects the default. */
     public DittoConfig withPersistenceDirectory(@Nullable String path) {
-        return new DittoConfig(databaseId, connect, path, experimental, systemParameters);
+        return new DittoConfig(databaseId, connect, path, experimental, systemParameters, serverCaFile);
     }
 
     /** A copy with other experimental settings. */
@@ -107,7 +118,8 @@ public final class DittoConfig {
                 connect,
                 persistenceDirectory,
                 Objects.requireNonNull(other, "experimental"),
-                systemParameters);
+                systemParameters,
+                serverCaFile);
     }
 
     /** The same without the secrets. */
@@ -124,27 +136,28 @@ public final class DittoConfig {
                 && connect.equals(that.connect)
                 && Objects.equals(persistenceDirectory, that.persistenceDirectory)
                 && experimental.equals(that.experimental)
-                && systemParameters.equals(that.systemParameters);
+                && systemParameters.equals(that.systemParameters)
+                && Objects.equals(serverCaFile, that.serverCaFile);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(databaseId, connect, persistenceDirectory, experimental, systemParameters);
+        return Objects.hash(databaseId, connect, persistenceDirectory, experimental, systemParameters, serverCaFile);
     }
 
     @Override
     public String toString() {
         return "DittoConfig[databaseId=" + databaseId + ", connect=" + connect + ", persistenceDirectory="
                 + persistenceDirectory + ", experimental=" + experimental.getSettings() + ", systemParameters="
-                + systemParameters + "]";
+                + systemParameters + (serverCaFile == null ? "" : ", serverCaFile=" + serverCaFile) + "]";
     }
 
     /** The connection mode: which peers this peer trusts and connects to. */
     public sealed interface Connect {
 
         /**
-         * A server. {@link DittoAuthenticator#setExpirationHandler} has to be set before sync is started, and logs in there. Peers on this machine are
-         * met as with {@link SmallPeersOnly} without a key.
+         * A server. {@link DittoAuthenticator#setExpirationHandler} has to be set before sync is started, and logs in there. Other peers
+         * authenticate with the certificates of their logins. Only with the development provider are peers on this machine accepted without one.
          *
          * @param url {@code https}, or {@code http} when the server runs on this machine; login and sync both use it
          */
@@ -227,6 +240,7 @@ public final class DittoConfig {
         private @Nullable String persistenceDirectory;
         private Experimental experimental = new Experimental(Map.of());
         private Map<String, @Nullable Object> systemParameters = new TreeMap<>();
+        private @Nullable Path serverCaFile;
 
         /**
          * Starts a configuration.
@@ -257,6 +271,17 @@ public final class DittoConfig {
         /** The URL of the server, {@code https} unless it runs on this machine. */
         public Builder serverConnect(URI url) {
             return connect(new Connect.Server(url));
+        }
+
+        /**
+         * Trusts a private CA for {@code https} and {@code wss} URLs, in place of the system's CAs.
+         *
+         * @param file one or more PEM certificates, such as the {@code ca.pem} of {@code ibid serve}; read by {@link DittoFactory#create}.
+         *     Null, the default, means the system's CAs
+         */
+        public Builder serverCaFile(@Nullable Path file) {
+            this.serverCaFile = file;
+            return this;
         }
 
         /**
@@ -313,7 +338,8 @@ public final class DittoConfig {
 
         /** Builds the configuration. Only {@link DittoFactory#create} finds out whether it can be opened. */
         public DittoConfig build() {
-            return new DittoConfig(databaseId, connect, persistenceDirectory, experimental, systemParameters);
+            return new DittoConfig(
+                    databaseId, connect, persistenceDirectory, experimental, systemParameters, serverCaFile);
         }
     }
 }

@@ -10,10 +10,12 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.TrustedCertificates;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and deletes databases. */
@@ -28,7 +30,7 @@ public final class DittoFactory {
      * @return the database, which stays open until it is closed, even if the application keeps no reference to it
      * @throws DittoException {@code store/persistence-directory-locked} if another process or instance has the directory open;
      *     {@code store/format}, {@code store/corrupt} or {@code store/backend}, naming the directory; {@code validation/invalid} for an
-     *     invalid database id, server URL, private key or system parameter
+     *     invalid database id, server URL, private key, CA file or system parameter
      */
     public static Ditto create(DittoConfig config) {
         return new Ditto(config);
@@ -87,12 +89,19 @@ public final class DittoFactory {
                     config.getConnect() instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key != null
                             ? SharedKey.parse(key)
                             : null;
+            Path caFile = config.getServerCaFile();
+            SSLContext trust = caFile == null ? null : TrustedCertificates.read(caFile);
             Value.Struct parameters = systemParameters(config);
             // This also rejects an invalid parameter, before the directory is created.
             List<String> warnings = Parameters.warnings(parameters);
             DittoLogger.opening();
             warnings.forEach(warning -> SdkLog.LOG.warn("System parameters of the configuration: {}", warning));
-            return OpenDatabase.open(options(config).sharing(sharedKey).withParameters(parameters));
+            OpenDatabase database =
+                    OpenDatabase.open(options(config).sharing(sharedKey).withParameters(parameters));
+            if (trust != null) {
+                database.sync().trustServers(trust);
+            }
+            return database;
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

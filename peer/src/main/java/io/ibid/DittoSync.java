@@ -48,7 +48,7 @@ public final class DittoSync {
      * nothing if sync is active. If this method throws, no listener or connection is left open.
      *
      * @throws DittoException {@code transport/listen-failed} if a configured port cannot be bound; {@code transport/identity-required} for
-     *     a listener on a non-loopback address without a shared key; {@code authentication/expiration-handler-missing} if the instance
+     *     a listener on a non-loopback address without a shared key or a server; {@code authentication/expiration-handler-missing} if the instance
      *     connects to a server and has no way to log in; {@code sdk/unsupported} for HTTP without the server library
      */
     public void start() throws DittoException {

@@ -116,7 +116,7 @@ final class Transports {
         for (String url : now.getConnect().getWebsocketUrls()) {
             ServerAddress address = ServerAddress.parse(url);
             if (!address.toString().equals(server)) {
-                database.sync().logins().use(address, Logins.DEVELOPMENT, "development");
+                database.sync().logins().useAsGuest(address, Logins.DEVELOPMENT, "development");
                 dialled.add(address.toString());
             }
         }

@@ -19,6 +19,10 @@ public enum TransportThreshold implements Threshold {
     LOGIN_RESPONSE_MS(Range.limit(30_000)),
     /** Size of each response of a login. */
     LOGIN_RESPONSE_BYTES(Range.limit(1 << 20)),
+    /** The longest delay between two attempts to renew a login. */
+    LOGIN_RENEWAL_BACKOFF_MS(Range.limit(60_000)),
+    /** Time by which the issue of a remote peer's certificate may lie ahead of the local clock. */
+    CERTIFICATE_CLOCK_SKEW_MS(Range.limit(600_000)),
 
     /** Size of a received frame, compressed or expanded. */
     LINK_FRAME_BYTES(Range.limit(1 << 20)),

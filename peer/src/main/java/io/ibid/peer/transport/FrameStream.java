@@ -69,7 +69,7 @@ final class FrameStream {
             return "the remote side speaks HTTP; connect to a server's HTTP port by its URL";
         }
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
-            return "the remote peer uses TLS, and this peer has no shared key (--shared-key)";
+            return "the remote peer uses TLS, and this peer has no shared key (--shared-key) and no login with a provider (--login)";
         }
         return "invalid frame length " + Integer.toUnsignedLong(length) + "; from " + FrameCodec.PREFIX_BYTES + " to "
                 + LINK_FRAME_BYTES.value() + " bytes are allowed";

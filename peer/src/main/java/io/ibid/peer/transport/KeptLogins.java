@@ -4,16 +4,16 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.Logins.Login;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logins by server, also those of an earlier process: a device that starts without a network is still logged in until the login expires. Read
- * when first asked for, since most databases never speak to a server. Thread-safe; may block.
+ * Logins by server, also those of an earlier process: a device that starts without a network is still logged in until the login expires. An
+ * expired login is kept, because its permissions still bind the device. Read when first asked for, since most databases never speak to a server. Thread-safe; may block.
  */
 final class KeptLogins {
     private static final Logger log = Logs.of(KeptLogins.class);
@@ -60,13 +60,13 @@ final class KeptLogins {
                     }
                 }
             }
-        } catch (MalformedException e) {
+        } catch (MalformedException | CertificateException e) {
             log.warn("Cannot read the saved logins; a new login is needed: {}", e.getMessage());
         }
     }
 
-    /** Null when it has expired. */
-    private static @Nullable Login login(Value kept) {
+    /** Null if a field is missing. */
+    private static @Nullable Login login(Value kept) throws CertificateException {
         if (!(kept instanceof Value.Struct fields)
                 || !(fields.get("credential") instanceof Value.Text(String credential))
                 || !(fields.get("userId") instanceof Value.Text(String userId))
@@ -75,9 +75,15 @@ final class KeptLogins {
             return null;
         }
         // A clock that was put back does not make a login last longer than it was meant to.
-        long leftMs = Math.min(expiresAtMs - System.currentTimeMillis(), lifeMs);
-        String info = fields.get("clientInfo") instanceof Value.Text(String text) ? text : null;
-        return leftMs <= 0 ? null : Login.expiringIn(leftMs, lifeMs, credential, userId, info);
+        long leftMs = Math.max(0, Math.min(expiresAtMs - System.currentTimeMillis(), lifeMs));
+        return new Login(
+                credential,
+                userId,
+                fields.get("clientInfo") instanceof Value.Text(String info) ? info : null,
+                PeerCredential.read(fields),
+                fields.get("requiresCredentials").equals(Value.of(true)),
+                fields.get("secretHash") instanceof Value.Text(String hash) ? hash : "",
+                Login.Lifetime.of(lifeMs, leftMs));
     }
 
     private void write() {
@@ -85,18 +91,23 @@ final class KeptLogins {
             return;
         }
         Value.Struct.Builder servers = Value.Struct.builder(byServer.size());
-        byServer.forEach((server, login) -> servers.put(
-                server,
-                Value.Struct.builder(5)
-                        .put("credential", Value.of(login.credential()))
-                        .put("userId", Value.of(login.userId()))
-                        .put("lifeMs", Value.of(login.lifeMs()))
-                        .put(
-                                "expiresAtMs",
-                                Value.of(System.currentTimeMillis()
-                                        + login.left().toMillis()))
-                        .put("clientInfo", login.clientInfo() == null ? Value.NULL : Value.of(login.clientInfo()))
-                        .build()));
+        byServer.forEach((server, login) -> servers.put(server, fields(login)));
         store.write(Json.write(servers.build()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Value.Struct fields(Login login) {
+        long leftMs = login.lifetime().leftMs();
+        Value.Struct.Builder fields = Value.Struct.builder()
+                .put("credential", Value.of(login.credential()))
+                .put("userId", Value.of(login.userId()))
+                .put("lifeMs", Value.of(login.lifetime().totalMs()))
+                .put("expiresAtMs", Value.of(leftMs == 0 ? 0 : System.currentTimeMillis() + leftMs))
+                .put("clientInfo", login.clientInfo() == null ? Value.NULL : Value.of(login.clientInfo()))
+                .put("requiresCredentials", Value.of(login.requiresCredentials()))
+                .put("secretHash", Value.of(login.secretHash()));
+        if (login.peerCredential() != null) {
+            login.peerCredential().addTo(fields);
+        }
+        return fields.build();
     }
 }

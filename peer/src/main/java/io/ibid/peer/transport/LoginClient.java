@@ -7,8 +7,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.Logins.Login;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -18,12 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The two HTTP requests of a login: the server hands out a challenge, and the device returns it signed with its own key, together with the
@@ -64,13 +67,30 @@ final class LoginClient {
                 .build());
         long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
         long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
-        Value info = response.get("clientInfo");
-        return Login.expiringIn(
-                lifeMs,
-                lifeMs,
-                text(response, "jwt"),
-                text(response, "userID"),
-                info == Value.MISSING || info == Value.NULL ? null : Json.write(info));
+        try {
+            return new Login(
+                    text(response, "jwt"),
+                    text(response, "userID"),
+                    clientInfo(response),
+                    PeerCredential.read(response),
+                    !provider.equals(Logins.DEVELOPMENT)
+                            || response.get("requiresCredentials").equals(Value.of(true)),
+                    hash(provider, token),
+                    Login.Lifetime.of(lifeMs, lifeMs));
+        } catch (CertificateException e) {
+            throw new IOException("the response to the login has an invalid certificate: " + e.getMessage());
+        }
+    }
+
+    /** Identifies a provider and a token without revealing the token. */
+    String hash(String provider, String token) {
+        byte[] salted = (peerKey + '\n' + provider + '\n' + token).getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(Sha256.digest().digest(salted));
+    }
+
+    private static @Nullable String clientInfo(Value body) {
+        Value info = body instanceof Value.Struct struct ? struct.get("clientInfo") : Value.NULL;
+        return info == Value.MISSING || info == Value.NULL ? null : Json.write(info);
     }
 
     private Value.Struct send(HttpRequest request) throws IOException {
@@ -88,7 +108,7 @@ final class LoginClient {
             throw new IOException(status + " and a body that is not JSON");
         }
         if (response.statusCode() == UNAUTHORIZED) {
-            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server rejected the login: " + reason(body));
+            throw new LoginRejectedException(reason(body), clientInfo(body));
         }
         if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
             throw new IOException(status + ": " + reason(body));

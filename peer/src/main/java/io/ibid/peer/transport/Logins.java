@@ -3,91 +3,50 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.HashMap;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The logins of this device, by server. A login yields a credential that names the device and is sent in each session's handshake until it
- * expires. Any thread; blocks.
+ * The logins of this device, by server. A login yields a token for the sessions with that server, and a certificate for those with other
+ * peers. Together the logins make up the device's {@link Identity}. Any thread but the loop's; blocks.
  */
 public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
     public static final String DEVELOPMENT = "__playgroundProvider";
 
+    /** Why a link that showed the previous credential is closed. Its dialer reconnects at once. */
+    static final String RENEWED = "the login was renewed";
+
     private static final Logger log = Logs.of(Logins.class);
 
     private final LoginClient client;
+    private final Runnable onChange;
     private final KeptLogins logins = new KeptLogins();
-    private final Map<String, Secret> secrets = new ConcurrentHashMap<>();
-    /** By server; guarded by the lock. */
-    private final Map<String, Attempts> attempts = new HashMap<>();
+    private volatile Runnable listener = () -> {};
 
-    private volatile Runnable refusal = () -> {};
+    /** Guards the fields below it, and the accounts. */
     private final ReentrantLock lock = new ReentrantLock();
+
     private final Condition changed = lock.newCondition();
+    /** In the order in which the servers were named. */
+    private final Map<ServerAddress, Account> accounts = new LinkedHashMap<>();
+
+    private Set<String> dialled = Set.of();
     private boolean closed;
-
-    /**
-     * A login that the server has accepted.
-     *
-     * @param credential shown at the begin of sessions
-     * @param lifeMs the whole time for which it was granted
-     * @param expiresNs when it ends by {@link System#nanoTime}, which stops while the machine sleeps
-     * @param expiresAtMs when it ends by the wall clock, which may be set back; the earlier of the two counts
-     * @param userId who the server says the user is
-     * @param clientInfo JSON of the server for the app; null: none
-     */
-    public record Login(
-            String credential,
-            long lifeMs,
-            long expiresNs,
-            long expiresAtMs,
-            String userId,
-            @Nullable String clientInfo) {
-
-        static Login expiringIn(
-                long leftMs, long lifeMs, String credential, String userId, @Nullable String clientInfo) {
-            return new Login(
-                    credential,
-                    lifeMs,
-                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMs),
-                    System.currentTimeMillis() + leftMs,
-                    userId,
-                    clientInfo);
-        }
-
-        /** How long it is good for; 0 when it is over. */
-        public Duration left() {
-            long monotonicMs = TimeUnit.NANOSECONDS.toMillis(expiresNs - System.nanoTime());
-            return Duration.ofMillis(Math.max(0, Math.min(monotonicMs, expiresAtMs - System.currentTimeMillis())));
-        }
-
-        /** How long it takes until half of its life is over; 0 when it is. */
-        public Duration untilHalf() {
-            return Duration.ofMillis(Math.max(0, left().toMillis() - lifeMs / 2));
-        }
-
-        public boolean isHalfOver() {
-            return untilHalf().isZero();
-        }
-
-        /** Without the credential. */
-        @Override
-        public String toString() {
-            return "Login[" + userId + ", " + left().toSeconds() + " s]";
-        }
-    }
 
     private record Secret(String provider, String token) {
         /** Without the token. */
@@ -97,8 +56,18 @@ public final class Logins {
         }
     }
 
-    /** What has become of the application's attempts to log in at one server. */
-    private static final class Attempts {
+    /** How this process logs in at one server, and what has become of its attempts. */
+    private final class Account {
+        final ServerAddress server;
+        final LoginRenewal renewal;
+        /** A guest's login serves only the sessions with its server, and is no part of the identity. */
+        final boolean isGuest;
+        /** Null if the application logs in itself. */
+        volatile @Nullable Secret secret;
+        /** The provider that was last named; null until there is one. */
+        @Nullable
+        String provider;
+
         int running;
         /** Why the last attempt failed; null after a success. */
         @Nullable
@@ -107,13 +76,34 @@ public final class Logins {
         @Nullable
         String reported;
 
+        Account(ServerAddress server, boolean isGuest) {
+            this.server = server;
+            this.isGuest = isGuest;
+            this.renewal = new LoginRenewal("ibid-login-" + server, () -> current(server), left -> {
+                if (!left.isZero()) { // otherwise the dialer logs in, with its own backoff
+                    tryToRenew(this);
+                }
+            });
+        }
+
         boolean hasNewFailure() {
             return failure != null && !failure.equals(reported);
         }
+
+        /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
+        boolean requiresCredentials() {
+            Login last = logins.get(server.toString());
+            if (last != null && last.requiresCredentials()) {
+                return true;
+            }
+            return provider == null ? last == null : !provider.equals(DEVELOPMENT);
+        }
     }
 
-    Logins(LoginClient client) {
+    /** @param onChange runs, without the lock, whenever the identity or a login may have changed */
+    Logins(LoginClient client, Runnable onChange) {
         this.client = client;
+        this.onChange = onChange;
     }
 
     /** From now on logins are remembered there, and those of an earlier process are good again. */
@@ -121,59 +111,142 @@ public final class Logins {
         logins.keepIn(store);
     }
 
-    /** Calls back when a server does not accept a login that should be good. */
-    public void whenRefused(Runnable listener) {
-        refusal = listener;
+    /**
+     * Declares that the application logs in at this server itself.
+     *
+     * @param onLoginChanged called after each login, and when the server no longer accepts one
+     */
+    public void expect(ServerAddress server, Runnable onLoginChanged) {
+        listener = onLoginChanged;
+        update(() -> accountAt(server));
     }
 
-    /** The server does not accept the login, whatever it has promised: somebody has to log in again. Does not block. */
-    void refused(ServerAddress server, byte[] credential) {
-        Thread.ofVirtual().name("ibid-login-refused").start(() -> {
-            Login login = logins.get(server.toString());
-            if (login != null && login.credential().equals(new String(credential, StandardCharsets.US_ASCII))) {
-                logins.remove(server.toString());
-                refusal.run();
-            }
+    /** From now on this device logs in at the server with this token, and renews the login at half its lifetime while it dials the server. */
+    public void use(ServerAddress server, String provider, String token) {
+        change(() -> {
+            Account account = accountAt(server);
+            account.secret = new Secret(provider, token);
+            account.provider = provider;
+            adjustRenewals();
         });
     }
 
-    /** From now on a session with this server begins with a login by this token, whenever the last one has ended. */
-    public void use(ServerAddress server, String provider, String token) {
-        secrets.put(server.toString(), new Secret(provider, token));
-        update(() -> {});
+    /** As {@link #use}, but the login does not identify this device to other peers. */
+    public void useAsGuest(ServerAddress server, String provider, String token) {
+        update(() -> accounts.putIfAbsent(server, new Account(server, true)));
+        use(server, provider, token);
+    }
+
+    /** These addresses are dialled now, and no others. */
+    void onDialling(Collection<String> addresses) {
+        update(() -> {
+            dialled = Set.copyOf(addresses);
+            adjustRenewals();
+        });
+    }
+
+    private void adjustRenewals() {
+        for (Account account : accounts.values()) {
+            if (!closed && account.secret != null && dialled.contains(account.server.toString())) {
+                account.renewal.start();
+            } else {
+                account.renewal.stop();
+            }
+        }
     }
 
     /** The login that is valid now; null when there is none. */
     public @Nullable Login current(ServerAddress server) {
         Login login = logins.get(server.toString());
-        return login == null || login.left().isZero() ? null : login;
+        return login != null && login.isValid() ? login : null;
     }
 
-    /** Forgets the login and the token. */
+    /** Forgets the login and the token. A login that is in flight is discarded. */
     public void forget(ServerAddress server) {
-        logins.remove(server.toString());
-        secrets.remove(server.toString());
-        update(() -> attemptsAt(server).failure = null);
+        change(() -> {
+            logins.remove(server.toString());
+            Account before = accountAt(server);
+            before.renewal.stop();
+            accounts.put(server, new Account(server, before.isGuest));
+        });
+    }
+
+    /** The server does not accept the credential, whatever it has promised: somebody has to log in again. Does not block. */
+    void refused(ServerAddress server, String credential) {
+        Thread.ofVirtual()
+                .name("ibid-login-refused")
+                .start(() -> change(() -> {
+                    Login login = current(server);
+                    if (!closed && login != null && login.credential().equals(credential)) {
+                        logins.put(server.toString(), login.ended());
+                    }
+                }));
+    }
+
+    /** Why a session that showed this credential to the server must end; null if it may stay. */
+    @Nullable
+    String whyObsolete(ServerAddress server, String credential) {
+        Login login = current(server);
+        return login == null || login.credential().equals(credential) ? null : RENEWED;
     }
 
     /** Nobody waits for a login any more. */
     void close() {
-        update(() -> closed = true);
+        update(() -> {
+            closed = true;
+            adjustRenewals();
+        });
     }
 
-    /** Changes the guarded state and wakes the dials that wait for a login. */
-    private void update(Runnable change) {
+    /** The certificate is that of the first server with a valid one, or else the first that has expired. */
+    Identity identity() {
+        return locked(() -> {
+            List<Account> own = ownAccounts();
+            if (own.isEmpty()) {
+                return Identity.ANONYMOUS;
+            }
+            Identity.Mode mode = own.stream().anyMatch(Account::requiresCredentials)
+                    ? Identity.Mode.CERTIFIED
+                    : Identity.Mode.DEVELOPMENT;
+            PeerCredential expired = null;
+            for (Account account : own) {
+                Login login = logins.get(account.server.toString());
+                // A development server must not vouch for peers of a device that also has a real login.
+                if (login == null
+                        || login.peerCredential() == null
+                        || (mode == Identity.Mode.CERTIFIED && !login.requiresCredentials())) {
+                    continue;
+                }
+                if (login.isValid()) {
+                    return new Identity(mode, login.peerCredential(), true);
+                }
+                expired = expired == null ? login.peerCredential() : expired;
+            }
+            return new Identity(mode, expired, false);
+        });
+    }
+
+    private List<Account> ownAccounts() {
+        return accounts.values().stream().filter(account -> !account.isGuest).toList();
+    }
+
+    /** Waits for a while if a connection with the address depends on a login that has neither succeeded nor failed yet. */
+    void awaitFirstLogin(InetAddress remote) throws IOException {
+        long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
         lock.lock();
         try {
-            change.run();
-            changed.signalAll();
+            while (!closed
+                    && !identity().allowsPlainTcp(remote)
+                    && ownAccounts().stream()
+                            .allMatch(account -> account.failure == null && current(account.server) == null)
+                    && !LOGIN_WAIT_MS.observe(leftNs <= 0)) {
+                leftNs = changed.awaitNanos(leftNs);
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
         } finally {
             lock.unlock();
         }
-    }
-
-    private Attempts attemptsAt(ServerAddress server) {
-        return attempts.computeIfAbsent(server.toString(), none -> new Attempts());
     }
 
     /**
@@ -186,78 +259,152 @@ public final class Logins {
         long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
         lock.lock();
         try {
-            Attempts tried = attemptsAt(server);
-            while (!closed
-                    && current(server) == null
-                    && !secrets.containsKey(server.toString())
-                    && !tried.hasNewFailure()) {
+            Account account = accountAt(server);
+            while (!closed && current(server) == null && account.secret == null && !account.hasNewFailure()) {
                 if (!LOGIN_WAIT_MS.observe(leftNs <= 0)) {
                     leftNs = changed.awaitNanos(leftNs);
-                } else if (tried.running > 0 && tried.failure == null) {
+                } else if (account.running > 0 && account.failure == null) {
                     changed.await();
                 } else {
                     break;
                 }
+                account = accountAt(server);
             }
-            tried.reported = tried.failure;
-            return Objects.requireNonNullElse(tried.failure, "not logged in to this server");
+            account.reported = account.failure;
+            return Objects.requireNonNullElse(account.failure, "not logged in to this server");
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for a login", e);
+            throw interrupted(e);
         } finally {
             lock.unlock();
         }
     }
 
-    /** The credential for a session's handshake; waits for a while when nobody has logged in yet. */
-    byte[] credential(ServerAddress server) throws IOException {
+    private static IOException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new IOException("interrupted while waiting for a login", cause);
+    }
+
+    /**
+     * The credential for a session's handshake; waits for a while when nobody has logged in yet. A saved login that was made with another
+     * token serves only as long as the present token does not get one.
+     */
+    String credential(ServerAddress server) throws IOException {
         String failure = await(server);
+        Account account = locked(() -> accountAt(server));
+        Secret secret = account.secret;
         Login login = current(server);
-        Secret secret = secrets.get(server.toString());
-        if (login == null && secret != null) {
-            login = login(server, secret.provider(), secret.token());
+        if (secret != null && login == null) {
+            return login(server, secret.provider(), secret.token()).credential();
+        }
+        if (secret != null
+                && login != null
+                && !login.secretHash().equals(client.hash(secret.provider(), secret.token()))) {
+            tryToRenew(account);
+            login = current(server);
         }
         if (login == null) {
             throw new IOException(failure);
         }
-        return login.credential().getBytes(StandardCharsets.US_ASCII);
+        return login.credential();
+    }
+
+    private void tryToRenew(Account account) {
+        Secret secret = account.secret;
+        try {
+            if (secret != null) {
+                login(account.server, secret.provider(), secret.token());
+            }
+        } catch (IOException | IbidException failed) {
+            log.debug("the renewal at {} will be retried: {}", account.server, failed.getMessage());
+        }
     }
 
     /**
      * Logs in. The dialer of this server reports a failure too, so that it is logged also when the application ignores it.
      *
-     * @throws IbidException {@code authentication/failed-to-authenticate} when the server refuses; its text is in the message
-     * @throws IOException when the server is not reached or does not speak this protocol; the message names the cause
+     * @throws LoginRejectedException when the server rejects the token; its reason is in the message
+     * @throws IOException when the server is not reached, cannot reach its provider, or does not speak this protocol; the message names the
+     *     cause
      */
     public Login login(ServerAddress server, String provider, String token) throws IOException {
-        update(() -> attemptsAt(server).running++);
+        Account account = locked(() -> accountAt(server));
+        change(() -> {
+            account.provider = provider;
+            account.running++;
+        });
         try {
             Login login = client.login(server, provider, token);
-            logins.put(server.toString(), login);
-            update(() -> {
-                attemptsAt(server).failure = null;
-                attemptsAt(server).reported = null;
-            });
+            change(() -> recordSuccess(account, login));
             return login;
         } catch (IbidException refused) {
-            update(() -> recordRefusal(server, String.valueOf(refused.getMessage())));
+            update(() -> recordFailure(account, String.valueOf(refused.getMessage())));
             throw refused;
         } catch (IOException failed) {
             String cause = NetworkErrors.describe(failed);
             log.debug("login at {} failed: {}", server, failed.toString());
-            update(() -> attemptsAt(server).failure = cause);
+            update(() -> recordFailure(account, cause));
             throw new IOException(cause);
         } finally {
-            update(() -> attemptsAt(server).running--);
+            update(() -> account.running--);
         }
     }
 
-    /** While an earlier login is valid no dial fails, so a refused renewal is logged here. */
-    private void recordRefusal(ServerAddress server, String cause) {
-        Attempts tried = attemptsAt(server);
-        if (current(server) != null && !cause.equals(tried.failure)) {
-            log.warn("cannot renew the login at {}: {}; sync ends when the current login expires", server, cause);
+    private void recordSuccess(Account account, Login login) {
+        if (closed || accounts.get(account.server) != account) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    "the login was discarded, because the application logged out or closed the database meanwhile");
         }
-        tried.failure = cause;
+        logins.put(account.server.toString(), login);
+        account.failure = null;
+        account.reported = null;
+    }
+
+    /** While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here. */
+    private void recordFailure(Account account, String cause) {
+        if (!closed
+                && current(account.server) != null
+                && !cause.equals(account.failure)
+                && !Thread.currentThread().isInterrupted()) {
+            log.warn(
+                    "cannot renew the login at {}: {}; sync ends when the current login expires",
+                    account.server,
+                    cause);
+        }
+        account.failure = cause;
+    }
+
+    private Account accountAt(ServerAddress server) {
+        return accounts.computeIfAbsent(server, none -> new Account(server, false));
+    }
+
+    /** As {@link #update}, for a change that may affect a login or the identity. */
+    private void change(Runnable change) {
+        update(() -> {
+            change.run();
+            accounts.values().forEach(account -> account.renewal.onLoginChanged());
+        });
+        onChange.run();
+        listener.run();
+    }
+
+    /** Changes the guarded state and wakes the connections that wait for a login. */
+    private void update(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <T> T locked(Supplier<T> read) {
+        lock.lock();
+        try {
+            return read.get();
+        } finally {
+            lock.unlock();
+        }
     }
 }

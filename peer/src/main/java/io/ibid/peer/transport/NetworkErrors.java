@@ -38,7 +38,7 @@ final class NetworkErrors {
         String message = innermostMessage(failure);
         if (find(failure, CertificateException.class) != null) {
             return "the server's certificate is not trusted: " + message
-                    + " (a private CA is named with -Djavax.net.ssl.trustStore)";
+                    + " (trust a private CA with --ca FILE, or in the SDK with DittoConfig.Builder.serverCaFile)";
         }
         String lowerCase = String.valueOf(message).toLowerCase(Locale.ROOT);
         if (find(failure, ConnectException.class) != null && (message == null || lowerCase.contains("refused"))) {

@@ -57,8 +57,8 @@ public record PeerAddress(String host, int port) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
                     this
-                            + " is not a loopback address: connections to other machines need a shared key (--shared-key); create one with"
-                            + " ibid keygen FILE");
+                            + " is not a loopback address: connections to other machines need a login at a server, or a shared key"
+                            + " (--shared-key); create one with ibid keygen FILE");
         }
         return new InetSocketAddress(address, port);
     }

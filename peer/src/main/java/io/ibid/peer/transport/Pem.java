@@ -10,7 +10,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Certificates and private keys as PEM text. */
@@ -52,7 +51,7 @@ public final class Pem {
                 certificates.add(certificate(der));
             }
         } catch (IllegalArgumentException | CertificateException e) {
-            throw new CertificateException("certificate " + (certificates.size() + 1) + " is damaged", e);
+            throw new CertificateException("it holds a damaged certificate", e);
         }
         if (certificates.isEmpty()) {
             throw new CertificateException("it holds no PEM certificate (-----BEGIN CERTIFICATE-----)");
@@ -70,7 +69,7 @@ public final class Pem {
         return Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END " + label + "-----")
                 .matcher(text)
                 .results()
-                .map((MatchResult block) -> Base64.getMimeDecoder().decode(block.group(1)))
+                .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
                 .toList();
     }
 }

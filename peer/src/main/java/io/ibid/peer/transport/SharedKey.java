@@ -2,15 +2,18 @@ package io.ibid.peer.transport;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
-import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
 import java.util.Base64;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +36,7 @@ public final class SharedKey {
     /** Generates a key, as the PEM text that {@link #parse} reads. */
     public static String generatePem() {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec(CURVE_OID));
-            String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'})
-                    .encodeToString(generator.generateKeyPair().getPrivate().getEncoded());
-            return "-----BEGIN PRIVATE KEY-----\n" + base64 + "\n-----END PRIVATE KEY-----\n";
+            return Pem.of(CertificateAuthority.newKeyPair().getPrivate());
         } catch (GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.SDK_UNSUPPORTED,
@@ -72,8 +71,23 @@ public final class SharedKey {
         return new IbidException(ErrorCode.VALIDATION, "the shared key cannot be used: " + why, cause);
     }
 
-    ECPrivateKey privateKey() {
-        return privateKey;
+    /** Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its group too. */
+    X509Certificate certify(PublicKey device, String peerKey) {
+        try {
+            return CertificateAuthority.signed(
+                    CertificateAuthority.builder(
+                            new X500Name("CN=ibid shared key"),
+                            new X500Name("CN=" + peerKey),
+                            device,
+                            Instant.EPOCH,
+                            CertificateAuthority.NEVER),
+                    privateKey);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IbidException(
+                    ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
+                    "cannot create the certificate of this device: " + e.getMessage(),
+                    e);
+        }
     }
 
     ECPublicKey publicKey() {

@@ -4,12 +4,9 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BY
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
 
 import io.ibid.core.auth.Grant;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,18 +24,20 @@ final class SocketWire implements Wire {
 
     private final String remoteAddress;
 
-    private final byte @Nullable [] provenKey;
+    private final Proof proof;
+    private final boolean isConfigured;
     private final FrameStream frames;
 
-    /** @param provenKey the public point of the partner, when the connection proves it */
-    SocketWire(Socket plain, Socket socket, byte @Nullable [] provenKey) throws IOException {
+    /** @param isConfigured whether this side dialled a configured address; only there a claim to be a server is believed */
+    SocketWire(Socket plain, Socket socket, Proof proof, boolean isConfigured) throws IOException {
         socket.setTcpNoDelay(true);
         InetSocketAddress remote = (InetSocketAddress) socket.getRemoteSocketAddress();
         this.plain = plain;
         this.socket = socket;
         this.remoteAddress = PeerAddress.of(remote).toString();
 
-        this.provenKey = provenKey;
+        this.proof = proof;
+        this.isConfigured = isConfigured;
         this.frames = new FrameStream(socket.getInputStream());
     }
 
@@ -110,16 +109,16 @@ final class SocketWire implements Wire {
 
     @Override
     public String transport() {
-        return provenKey == null ? "tcp" : "tls";
+        return proof instanceof Proof.None ? "tcp" : "tls";
+    }
+
+    @Override
+    public byte[] credential() {
+        return proof.credential();
     }
 
     @Override
     public Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-        if (provenKey != null && !Arrays.equals(provenKey, peerKey)) {
-            throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED,
-                    "the peer key in HELLO does not match the certificate of the connection");
-        }
-        return Grant.unrestricted(claimsServer);
+        return proof.authenticate(peerKey, claimsServer && isConfigured, credential);
     }
 }

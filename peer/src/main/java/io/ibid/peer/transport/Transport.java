@@ -3,12 +3,15 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -16,14 +19,18 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import javax.net.ssl.SSLSocket;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -31,7 +38,8 @@ import org.slf4j.Logger;
  * The network side of one database: dials for the core, by TCP or TLS to peers and by WebSocket to servers, and listens for peers. Every event
  * is handed to the loop; no call blocks longer than it takes to bind a port.
  *
- * <p>Without a shared key peers cannot know each other, so that this neither listens nor dials beyond loopback addresses.
+ * <p>A connection between peers uses mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if the remote
+ * address is not a loopback address. A peer with neither a shared key nor a server listens and dials on loopback addresses only.
  */
 public final class Transport implements Links, AutoCloseable {
     private static final Logger log = Logs.of(Transport.class);
@@ -42,14 +50,31 @@ public final class Transport implements Links, AutoCloseable {
 
     private final Executor loop;
     private final Executor soon;
-    private final @Nullable Tls tls;
+    private final String peerKey;
+    private final Tls tls;
     private final Logins logins;
     private @Nullable HttpClient client;
+    /** Null: the system's CAs. */
+    private @Nullable SSLContext serverTrust;
+
     private final Semaphore handshakes = new Semaphore(PENDING_HANDSHAKES.intValue());
     private final Rejections rejections = new Rejections();
-    private final Set<WireLink> links = ConcurrentHashMap.newKeySet();
+    private final Map<WireLink, Validity> links = new ConcurrentHashMap<>();
     private final Set<Listening> listeners = ConcurrentHashMap.newKeySet();
+    private volatile Set<String> configuredAddresses = Set.of();
+    /** Null on a device, whose identity comes from its logins. */
+    private volatile @Nullable Identity serverIdentity;
+
+    private volatile Runnable credentialListener = () -> {};
     private volatile boolean closed;
+
+    /** Checks a link again after this peer's identity has changed. */
+    @FunctionalInterface
+    private interface Validity {
+        /** Null if the link may stay. */
+        @Nullable
+        String whyObsolete();
+    }
 
     /** Told about every accepted connection, on the loop. */
     @FunctionalInterface
@@ -72,7 +97,7 @@ public final class Transport implements Links, AutoCloseable {
      * @param soon does the same, but may run a task at once in the platform thread that calls
      * @param device the key pair of this device
      * @param peerKey its name
-     * @param shared the key that all peers have who are let in; null: whoever is on this machine
+     * @param shared the key that all peers have who are let in; null if there is none
      */
     public Transport(
             Executor loop,
@@ -83,19 +108,28 @@ public final class Transport implements Links, AutoCloseable {
             @Nullable SharedKey shared) {
         this.loop = loop;
         this.soon = soon;
-        this.tls = shared == null ? null : new Tls(shared, device, peerKey);
-        this.logins = new Logins(new LoginClient(this::client, databaseId, device, peerKey));
+        this.peerKey = peerKey;
+        this.tls = new Tls(device, peerKey, shared);
+        this.logins = new Logins(new LoginClient(this::client, databaseId, device, peerKey), this::onIdentityChanged);
+    }
+
+    /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
+    public synchronized void trustServers(SSLContext trust) {
+        if (client != null) {
+            throw new IllegalStateException("the trusted CAs cannot change after the first login");
+        }
+        serverTrust = trust;
     }
 
     /** Made when it is needed: most databases never speak to a server. */
     private synchronized HttpClient client() {
         HttpClient made = client;
         if (made == null) {
-            made = HttpClient.newBuilder()
+            HttpClient.Builder builder = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MS.value()))
-                    .executor(task -> Thread.ofVirtual().name("ibid-http").start(task))
-                    .build();
+                    .executor(task -> Thread.ofVirtual().name("ibid-http").start(task));
+            made = (serverTrust == null ? builder : builder.sslContext(serverTrust)).build();
             client = made;
         }
         return made;
@@ -112,15 +146,80 @@ public final class Transport implements Links, AutoCloseable {
         return logins;
     }
 
-    /** Whether partners prove who they are. */
-    public boolean isAuthenticated() {
-        return tls != null;
+    /** See {@code SyncControl.actAsServer}. */
+    public void actAsServer(CertificateAuthority authority, boolean requiresCredentials) {
+        PeerCredential credential = authority.issue(PeerKey.parse(peerKey), Grant.SERVER);
+        serverIdentity = new Identity(
+                requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT, credential, true);
+        onIdentityChanged();
     }
 
-    /** A connection that something else has accepted. Any thread. */
+    private Identity identity() {
+        Identity server = serverIdentity;
+        return server == null ? logins.identity() : server;
+    }
+
+    /** This peer's newest certificate and grant, even if they have expired; null if there are none. Not on the loop. */
+    public @Nullable PeerCredential credential() {
+        return identity().credential();
+    }
+
+    /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. Not on the loop. */
+    public boolean canAuthenticate() {
+        return tls.hasSharedKey() || identity().isValid();
+    }
+
+    /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are closed. */
+    public void whenCredentialChanges(Runnable listener) {
+        credentialListener = listener;
+    }
+
+    private void onIdentityChanged() {
+        credentialListener.run();
+        links.forEach((link, validity) -> {
+            String reason = validity.whyObsolete();
+            if (reason != null) {
+                onLoop(() -> link.close(reason));
+            }
+        });
+    }
+
+    /**
+     * Names the addresses that the application has configured and that are being dialled. Any other address counts as discovered: the peer
+     * there is a server only if its certificate says so. Not on the loop.
+     */
+    public void setConfiguredAddresses(Collection<String> addresses) {
+        configuredAddresses = Set.copyOf(addresses);
+        logins.onDialling(addresses);
+    }
+
+    /**
+     * Takes over a WebSocket that this process's HTTP listener has accepted. The listener of a device knows only development logins, so a
+     * device that demands certificates accepts none. Not on the loop.
+     */
     public void attach(Wire wire, Acceptor acceptor) {
-        WireLink link = track(wire, false);
-        if (!onLoop(() -> link.start(acceptor.accepted(link)))) {
+        start(
+                wire,
+                false,
+                () -> serverIdentity == null ? new Proof.None().whyObsolete(identity()) : null,
+                acceptor::accepted);
+    }
+
+    /** Registers the link before it checks it, so that no change of the identity is missed. */
+    private void start(Wire wire, boolean isDialler, Validity validity, Function<Link, Link.Handler> handler) {
+        WireLink link = new WireLink(wire, isDialler, loop, soon, rejections, links::remove);
+        links.put(link, validity);
+        String obsolete = validity.whyObsolete();
+        if (obsolete != null && !isDialler && rejections.isNew(wire.transport(), obsolete)) {
+            log.warn("rejected a connection from {}: {}", wire.remoteAddress(), obsolete);
+        }
+        boolean isStarted = onLoop(() -> {
+            if (obsolete != null) {
+                link.close(obsolete);
+            }
+            link.start(handler.apply(link));
+        });
+        if (!isStarted || closed) {
             link.cut("the database is closed");
         }
     }
@@ -158,67 +257,82 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     private InetSocketAddress resolve(PeerAddress address) throws UnknownHostException {
-        return tls == null ? address.resolveLoopback() : address.resolve();
+        boolean mayLeaveMachine = tls.hasSharedKey() || identity().mode() != Identity.Mode.ANONYMOUS;
+        return mayLeaveMachine ? address.resolve() : address.resolveLoopback();
     }
 
     @Override
     public void dial(String address, Dialler dialler) {
         Thread.ofVirtual().name("ibid-dial-" + address).start(() -> {
-            WireLink link;
             try {
-                link = track(ServerAddress.isUrl(address) ? webSocket(address) : socket(address), true);
+                if (ServerAddress.isUrl(address)) {
+                    dialServer(ServerAddress.parse(address), dialler);
+                } else {
+                    dialPeer(address, dialler);
+                }
             } catch (IOException | RuntimeException failed) { // the dialer retries only when it hears of the failure
                 CONNECT_TIMEOUT_MS.observe(
                         failed instanceof SocketTimeoutException || failed instanceof HttpTimeoutException);
                 String cause = failed instanceof IbidException ? failed.getMessage() : NetworkErrors.describe(failed);
                 onLoop(() -> dialler.failed(String.valueOf(cause)));
-                return;
-            }
-            if (!onLoop(() -> link.start(dialler.connected(link)))) {
-                link.cut("the database is closed");
             }
         });
     }
 
-    private Wire webSocket(String address) throws IOException {
-        ServerAddress server = ServerAddress.parse(address);
+    private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
         server.requireSafe();
-        byte[] credential = logins.credential(server);
-        return WebSocketWire.dial(client(), server, credential, () -> logins.refused(server, credential));
+        String credential = logins.credential(server);
+        Wire wire = WebSocketWire.dial(
+                client(),
+                server,
+                credential.getBytes(StandardCharsets.US_ASCII),
+                () -> logins.refused(server, credential));
+        start(wire, true, () -> logins.whyObsolete(server, credential), dialler::connected);
     }
 
-    private Wire socket(String address) throws IOException {
-        InetSocketAddress socketAddress = resolve(PeerAddress.parse(address));
+    private void dialPeer(String address, Dialler dialler) throws IOException {
+        InetSocketAddress remote = resolve(PeerAddress.parse(address));
+        if (remote.getAddress().isAnyLocalAddress()) { // as a listener on all interfaces reports its address
+            remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), remote.getPort());
+        }
+        Identity identity = identityFor(remote.getAddress());
+        if (!tls.hasSharedKey() && !identity.allowsPlainTcp(remote.getAddress()) && !identity.isValid()) {
+            throw new IOException(identity.defect());
+        }
         Socket socket = new Socket();
-        boolean connected = false;
         try {
-            socket.connect(socketAddress, CONNECT_TIMEOUT_MS.intValue());
-            Wire wire = wire(socket, true);
-            connected = true;
-            return wire;
-        } finally {
-            if (!connected) {
-                socket.close();
-            }
+            socket.connect(remote, CONNECT_TIMEOUT_MS.intValue());
+            establish(socket, true, configuredAddresses.contains(address), identity, dialler::connected);
+        } catch (IOException | RuntimeException failed) {
+            closeOrWarn(socket);
+            throw failed;
         }
     }
 
-    private Wire wire(Socket socket, boolean dialler) throws IOException {
-        Tls securing = tls;
-        if (securing == null) {
-            return new SocketWire(socket, socket, null);
+    /** A device that has just started waits for its first login, in place of failing a connection. */
+    private Identity identityFor(InetAddress remote) throws IOException {
+        if (!tls.hasSharedKey() && serverIdentity == null) {
+            logins.awaitFirstLogin(remote);
         }
-        SSLSocket secured = dialler ? securing.client(socket) : securing.server(socket);
-        return new SocketWire(socket, secured, Tls.partnerKey(secured));
+        return identity();
     }
 
-    private WireLink track(Wire wire, boolean dialler) {
-        WireLink link = new WireLink(wire, dialler, loop, soon, rejections, links::remove);
-        links.add(link);
-        if (closed) {
-            link.cut("the database is closed");
-        }
-        return link;
+    private boolean usesTls(Identity identity, Socket socket) {
+        return tls.hasSharedKey() || !identity.allowsPlainTcp(socket.getInetAddress());
+    }
+
+    /** Runs the TLS handshake if one is needed, and starts the link. */
+    private void establish(
+            Socket socket,
+            boolean isDialler,
+            boolean isConfigured,
+            Identity identity,
+            Function<Link, Link.Handler> handler)
+            throws IOException {
+        Tls.Secured secured = usesTls(identity, socket) ? tls.secure(socket, isDialler, identity) : null;
+        Proof proof = secured == null ? new Proof.None() : secured.proof();
+        Wire wire = new SocketWire(socket, secured == null ? socket : secured.socket(), proof, isConfigured);
+        start(wire, isDialler, () -> proof.whyObsolete(identity()), handler);
     }
 
     static void closeOrWarn(Socket socket) {
@@ -244,7 +358,7 @@ public final class Transport implements Links, AutoCloseable {
     public void close() {
         closed = true;
         listeners.forEach(Listening::close);
-        links.forEach(link -> link.cut("the database is closed"));
+        links.keySet().forEach(link -> link.cut("the database is closed"));
         logins.close();
         closeClient();
     }
@@ -281,14 +395,14 @@ public final class Transport implements Links, AutoCloseable {
 
         /** A TLS handshake runs on a thread of its own, since other connections wait at the port. */
         private void admit(Socket socket) {
-            if (!isAuthenticated()) {
-                establish(socket);
+            if (!usesTls(identity(), socket)) {
+                tryToEstablish(socket);
             } else if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {
                 reject(socket, PENDING_HANDSHAKES.value() + " other TLS handshakes are pending");
             } else {
                 Thread.ofVirtual().name("ibid-accept-" + address).start(() -> {
                     try {
-                        if (establish(socket)) {
+                        if (tryToEstablish(socket)) {
                             rejections.reset(socket.getInetAddress().getHostAddress());
                         }
                     } finally {
@@ -298,9 +412,9 @@ public final class Transport implements Links, AutoCloseable {
             }
         }
 
-        private boolean establish(Socket socket) {
+        private boolean tryToEstablish(Socket socket) {
             try {
-                attach(wire(socket, false), acceptor);
+                establish(socket, false, false, identityFor(socket.getInetAddress()), acceptor::accepted);
                 return true;
             } catch (IOException failed) {
                 reject(socket, NetworkErrors.describe(failed));

@@ -50,7 +50,5 @@ public interface Wire {
      *
      * @throws io.ibid.core.error.IbidException with the reason, if the remote peer is rejected
      */
-    default Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-        return Grant.unrestricted(claimsServer);
-    }
+    Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential);
 }

@@ -204,8 +204,7 @@ class ConnectionFailureTest {
     @Test
     void a_login_ends_by_the_wall_clock_too() {
         long inAnHourNs = System.nanoTime() + 3_600_000_000_000L;
-        Logins.Login afterSleep =
-                new Logins.Login("j", 3_600_000, inAnHourNs, System.currentTimeMillis() - 1, "u", null);
-        assertThat(afterSleep.left()).isZero();
+        Login.Lifetime afterSleep = new Login.Lifetime(3_600_000, inAnHourNs, System.currentTimeMillis() - 1);
+        assertThat(afterSleep.leftMs()).isZero();
     }
 }

@@ -1,11 +1,13 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
@@ -15,8 +17,11 @@ import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -28,6 +33,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,18 +42,25 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses every threshold of the transport, over loopback sockets. */
 @Tag("slow")
 @Timeout(300)
 class TransportThresholdTest {
     private static final SharedKey KEY = SharedKey.parse(TestKeys.shared(TestKeys.device()));
+
+    @TempDir
+    Path directory;
 
     private final ThresholdCoverage coverage = new ThresholdCoverage();
     private final Tuning production = Tuning.production().recordingTo(coverage);
@@ -132,6 +145,8 @@ class TransportThresholdTest {
         aLinkClosesAlthoughTheRemotePeerDoesNot();
         handshakesAreBounded();
         loginsAreBounded();
+        renewalsBackOffUpToABound();
+        aCertificateMayBeALittleAhead();
         aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt();
         rejectionsAreRememberedUpToABound();
 
@@ -250,6 +265,41 @@ class TransportThresholdTest {
             try (Network network = new Network(production, null)) {
                 assertThat(network.failureOfDialling(server.url())).contains("HTTP status 403");
             }
+        }
+    }
+
+    private void renewalsBackOffUpToABound() throws InterruptedException {
+        Login halfOver = new Login("j", "u", null, null, true, "", Login.Lifetime.of(3_600_000, 1_000_000));
+        for (long boundMs : new long[] {10, 60_000}) {
+            try (Tuning.Scope scope =
+                    production.with(LOGIN_RENEWAL_BACKOFF_MS, boundMs).install()) {
+                Semaphore requests = new Semaphore(0);
+                LoginRenewal renewal = new LoginRenewal("renewal", () -> halfOver, left -> requests.release());
+                renewal.start();
+                requests.acquire(boundMs == 10 ? 5 : 1);
+                if (boundMs > 10) {
+                    assertThat(requests.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
+                }
+                renewal.stop();
+            }
+        }
+    }
+
+    private void aCertificateMayBeALittleAhead() throws IOException {
+        try (Tuning.Scope scope = production.install();
+                MockIdentityService service = new MockIdentityService(directory)) {
+            PeerKey peer = PeerKey.of(TestKeys.point(TestKeys.device()));
+            LongFunction<Grant> authenticate = aheadMs -> {
+                PeerCredential issued = service.authority.issue(
+                        peer, MockIdentityService.grant(Permissions.ALL, System.currentTimeMillis() + aheadMs));
+                return new Proof.ByCertificate(
+                                issued.certificate(), issued, new Identity(Identity.Mode.CERTIFIED, issued, true))
+                        .authenticate(peer.bytes(), false, issued.grant().encode());
+            };
+            assertThat(authenticate.apply(CERTIFICATE_CLOCK_SKEW_MS.value()).userId())
+                    .isEqualTo("anna");
+            assertThatThrownBy(() -> authenticate.apply(2 * CERTIFICATE_CLOCK_SKEW_MS.value()))
+                    .hasMessageContaining("not yet valid");
         }
     }
 

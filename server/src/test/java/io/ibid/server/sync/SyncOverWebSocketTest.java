@@ -20,6 +20,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.transport.Login;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Wire;
@@ -158,7 +159,7 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_login_tells_who_the_user_is_and_how_long_it_lasts() throws IOException {
-        Logins.Login login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
+        Login login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));
         assertThat(login.toString()).doesNotContain(login.credential());
         assertThat(device.sync().logins().current(address())).isEqualTo(login);

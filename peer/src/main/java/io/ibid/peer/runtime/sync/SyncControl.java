@@ -9,6 +9,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.ServerAddress;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -49,6 +52,8 @@ public final class SyncControl {
     /** Loop only. */
     private final Set<String> dialled = new LinkedHashSet<>();
 
+    private List<String> configured = List.of();
+    private List<String> discovered = List.of();
     private Phase phase = Phase.STOPPED;
 
     /** @param onStart runs after each call of {@link #start} that succeeds */
@@ -69,6 +74,26 @@ public final class SyncControl {
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /**
+     * Gives this server a certificate with the server role, so that devices which have logged in can connect to its peer port, also from
+     * other machines. Call it before {@link #start}.
+     *
+     * @param requiresCredentials whether peers on loopback need a certificate too, as they do when a provider is configured
+     */
+    public void actAsServer(CertificateAuthority authority, boolean requiresCredentials) {
+        transport.actAsServer(authority, requiresCredentials);
+    }
+
+    /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
+    public boolean hasCredential() {
+        return transport.canAuthenticate();
+    }
+
+    /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
+    public void trustServers(SSLContext trust) {
+        transport.trustServers(trust);
     }
 
     /** The rows of {@code system:sync_peers}: what is known of every remote peer, connected or not. */
@@ -123,8 +148,9 @@ public final class SyncControl {
             throw e;
         }
         phase = Phase.ACTIVE;
+        configure(addresses);
         onLoop(() -> {
-            dial(addresses);
+            dial();
             database.sync().start();
         });
     }
@@ -152,7 +178,24 @@ public final class SyncControl {
         for (String address : connect) {
             trying(() -> addresses.addAll(normalized(List.of(address))), failed);
         }
-        onLoop(() -> dial(addresses));
+        configure(addresses);
+        onLoop(this::dial);
+    }
+
+    private void configure(List<String> addresses) {
+        configured = addresses;
+        transport.setConfiguredAddresses(addresses);
+    }
+
+    /**
+     * Replaces the addresses that were discovered and not configured. They are dialled while sync is active. A peer at such an address is a
+     * server only if its certificate says so.
+     */
+    public synchronized void setDiscovered(List<PeerAddress> addresses) {
+        discovered = addresses.stream().map(PeerAddress::toString).toList();
+        if (phase == Phase.ACTIVE) {
+            onLoop(this::dial);
+        }
     }
 
     private static void trying(Runnable attempt, Consumer<RuntimeException> failed) {
@@ -190,8 +233,10 @@ public final class SyncControl {
         }
     }
 
-    /** Loop. */
-    private void dial(List<String> addresses) {
+    /** Loop, while the caller holds the lock and waits. */
+    private void dial() {
+        List<String> addresses =
+                Stream.concat(configured.stream(), discovered.stream()).toList();
         for (String address : List.copyOf(dialled)) {
             if (!addresses.contains(address)) {
                 dialled.remove(address);
@@ -214,6 +259,7 @@ public final class SyncControl {
             phase = Phase.STOPPED;
             closeListeners();
             onLoop(() -> database.sync().stop());
+            configure(List.of());
         }
     }
 

@@ -1,8 +1,6 @@
 package io.ibid.peer.transport;
 
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -10,26 +8,26 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts certificates that are signed with the shared key, whatever their names and dates: which peer it is says the key in it. So addresses
- * are not compared with names either.
+ * Checks the certificate of a remote peer by its signature alone. The key in the certificate names the peer, so addresses are not compared
+ * with names, and {@link Proof} checks the dates.
  */
-final class GroupTrust extends X509ExtendedTrustManager {
-    private final PublicKey shared;
+final class PeerTrustManager extends X509ExtendedTrustManager {
+    private final Verifier verifier;
 
-    GroupTrust(PublicKey shared) {
-        this.shared = shared;
+    @FunctionalInterface
+    interface Verifier {
+        void verify(X509Certificate certificate) throws CertificateException;
+    }
+
+    PeerTrustManager(Verifier verifier) {
+        this.verifier = verifier;
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
         if (chain.length == 0 || !(chain[0].getPublicKey() instanceof ECPublicKey)) {
             throw new CertificateException("the remote peer presented no device certificate");
         }
-        try {
-            chain[0].verify(shared);
-        } catch (GeneralSecurityException e) {
-            throw new CertificateException(
-                    "the remote peer's certificate is not signed with this peer's shared key", e);
-        }
+        verifier.verify(chain[0]);
     }
 
     @Override

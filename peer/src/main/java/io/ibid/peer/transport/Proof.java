@@ -1,0 +1,117 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.time.Instant;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** What a TCP or TLS connection proves about the remote peer. It turns that peer's HELLO into a grant. */
+sealed interface Proof {
+
+    /**
+     * @param isBelievedServer whether the remote peer says that it is a server, at a configured address that this side dialled
+     * @throws IbidException with the reason, if the remote peer is rejected
+     */
+    Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential);
+
+    /** The credential in our own HELLO. */
+    default byte[] credential() {
+        return new byte[0];
+    }
+
+    /** Why the connection must end now that this peer has the given identity; null if it may stay. */
+    @Nullable
+    String whyObsolete(Identity now);
+
+    /** Plain TCP on loopback. */
+    record None() implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return now.mode() == Identity.Mode.CERTIFIED ? "this peer accepts only peers with a certificate" : null;
+        }
+    }
+
+    /** The remote peer holds the shared key, which gives every right but says nothing about its role. */
+    record BySharedKey(X509Certificate remote) implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            requireKey(remote, peerKey);
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return null;
+        }
+    }
+
+    /**
+     * The server's CA has issued the remote peer's certificate, which alone decides its rights and its role. The dates are checked here and
+     * not in the TLS handshake, because an ERROR tells the remote peer the reason and a TLS alert does not.
+     *
+     * @param local this peer's identity at the time of the handshake
+     */
+    record ByCertificate(X509Certificate remote, PeerCredential own, Identity local) implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            requireKey(remote, peerKey);
+            if (!PeerCredential.certifies(remote, credential)) {
+                throw rejected("the permissions in HELLO are not those of the certificate of the connection");
+            }
+            if (!local.isValid()) {
+                throw rejected(
+                        "the certificate of the listening peer has expired or was revoked; that peer must log in again");
+            }
+            Grant grant = Grant.decode(credential);
+            long nowMs = System.currentTimeMillis();
+            String subject = "the certificate of " + PeerKey.of(peerKey);
+            if (grant.isExpiredAt(nowMs)) {
+                throw rejected(subject + " expired at " + Instant.ofEpochMilli(grant.expiresAtMs())
+                        + "; that peer must log in again");
+            }
+            if (CERTIFICATE_CLOCK_SKEW_MS.isExceededBy(grant.issuedAtMs() - nowMs)) {
+                throw rejected(
+                        subject + " is not yet valid: it was issued at " + Instant.ofEpochMilli(grant.issuedAtMs())
+                                + "; correct the clock of the peer that checks it, or the server's");
+            }
+            return grant;
+        }
+
+        @Override
+        public byte[] credential() {
+            return own.grant().encode();
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            PeerCredential current = now.credential();
+            if (current != null && !current.certificate().equals(own.certificate())) {
+                return Logins.RENEWED;
+            }
+            // A certificate that was invalid from the start is rejected at HELLO, which tells the remote peer why.
+            return local.isValid() ? now.defect() : null;
+        }
+    }
+
+    private static void requireKey(X509Certificate certificate, byte[] peerKey) {
+        if (!Arrays.equals(PublicPoint.of((ECPublicKey) certificate.getPublicKey()), peerKey)) {
+            throw rejected("the peer key in HELLO does not match the certificate of the connection");
+        }
+    }
+
+    private static IbidException rejected(String reason) {
+        return new IbidException(ErrorCode.AUTHENTICATION_FAILED, reason);
+    }
+}
