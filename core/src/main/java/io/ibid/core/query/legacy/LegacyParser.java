@@ -47,13 +47,19 @@ final class LegacyParser {
         return condition;
     }
 
-    /** The whole text as one path of a document. */
+    /** The whole text as one path of a document. Its first name may be quoted too: {@code ['first name']}. */
     Expression path() {
         LegacyToken first = take();
-        if (first.kind() != Kind.NAME || first.text().equals(ARGUMENTS)) {
+        Expression path;
+        if (first.is("[") && peek().value() instanceof Value.Text(String name)) {
+            next++;
+            expect("]", "`[` is not closed");
+            path = documentPath(first.at(), name);
+        } else if (first.kind() == Kind.NAME && !first.text().equals(ARGUMENTS)) {
+            path = documentPath(first.at(), first.text());
+        } else {
             throw error("expected the name of a field, found " + first.shown(), first);
         }
-        Expression path = documentPath(first);
         if (peek().kind() != Kind.END) {
             throw error("expected the end of the path, found " + peek().shown(), peek());
         }
@@ -192,7 +198,7 @@ final class LegacyParser {
             case "null" -> new Expression.Literal(name.at(), Value.NULL);
             case ARGUMENTS -> argument(name);
             default -> {
-                Expression path = documentPath(name);
+                Expression path = documentPath(name.at(), name.text());
                 if (peek().kind() == Kind.NAME) { // two words in a row: another language
                     String hint = LegacyHints.beginning(name.text());
                     if (!hint.isEmpty()) {
@@ -239,9 +245,8 @@ final class LegacyParser {
         return steps(new Expression.Parameter(args.at(), name));
     }
 
-    private Expression documentPath(LegacyToken first) {
-        return steps(new Expression.Names(
-                first.at(), collection.isEmpty() ? List.of(first.text()) : List.of(collection, first.text())));
+    private Expression documentPath(int at, String first) {
+        return steps(new Expression.Names(at, collection.isEmpty() ? List.of(first) : List.of(collection, first)));
     }
 
     private Expression steps(Expression start) {

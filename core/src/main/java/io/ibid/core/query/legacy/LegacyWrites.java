@@ -6,7 +6,6 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -24,17 +23,20 @@ public final class LegacyWrites {
     }
 
     public static String set(String collection, Path path, FieldType type) {
-        return update(collection, Map.of(path, type), "SET " + field(collection, path) + " = :value");
+        return update(collection, declared(collection, path, type), "SET " + field(collection, path) + " = :value");
     }
 
     public static String unset(String collection, Path path) {
-        return update(collection, Map.of(), "UNSET " + field(collection, path));
+        return update(collection, name(collection), "UNSET " + field(collection, path));
     }
 
     /** @param counter {@link FieldType#COUNTER} or {@link FieldType#PN_COUNTER} */
     public static String increment(String collection, Path path, FieldType counter) {
         String operation = counter == FieldType.COUNTER ? " INCREMENT" : " PN_INCREMENT";
-        return update(collection, Map.of(path, counter), "APPLY " + field(collection, path) + operation + " BY :value");
+        return update(
+                collection,
+                declared(collection, path, counter),
+                "APPLY " + field(collection, path) + operation + " BY :value");
     }
 
     /** A field to write. It is qualified, because DQL would take a first name that equals the collection's for the collection. */
@@ -44,9 +46,14 @@ public final class LegacyWrites {
                 .collect(Collectors.joining(".", name(collection) + ".", ""));
     }
 
-    private static String update(String collection, Map<Path, FieldType> types, String change) {
-        return "UPDATE " + declared(collection, new TreeMap<>(types)) + " " + change + " WHERE " + name(collection)
-                + ".`_id` = :id";
+    private static String update(String collection, String target, String change) {
+        return "UPDATE " + target + " " + change + " WHERE " + name(collection) + ".`_id` = :id";
+    }
+
+    private static String declared(String collection, Path path, FieldType type) {
+        SortedMap<Path, FieldType> types = new TreeMap<>();
+        types.put(path, type);
+        return declared(collection, types);
     }
 
     /** @param types no path begins another one */
