@@ -37,6 +37,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ExportCommand.class,
             StatusCommand.class,
             SubscriptionsCommand.class,
+            KeysCommand.class,
+            DatabasesCommand.class,
             CheckCommand.class,
             KeygenCommand.class,
             CompletionCommand.class

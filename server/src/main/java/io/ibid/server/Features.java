@@ -1,11 +1,14 @@
 package io.ibid.server;
 
+import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.admin.DatabasesHandler;
 import io.ibid.server.admin.Health;
+import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.ExecuteHandler;
 import io.ibid.server.api.RemoteHandler;
@@ -13,6 +16,7 @@ import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.StatementPool;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.auth.ApiKey;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.auth.Authentication;
 import io.ibid.server.auth.DeviceTokens;
 import io.ibid.server.auth.Login;
@@ -52,12 +56,30 @@ final class Features {
         this.databases = databases;
         this.closeOnStop = closeOnStop;
         verifiers.add((database, credential) -> operatorKey.matches(credential) ? Principal.OPERATOR : null);
+        addKeys();
+        addDatabases();
         addData(databases.attach(database -> served.apply(database.open())));
         if (options.acceptsDevices()) {
             addSync();
         }
         addAdministration();
         addFilters();
+    }
+
+    private void addKeys() {
+        PerDatabase<ApiKeys> keys = databases.attach(database -> new ApiKeys(database.open(), options.clock()));
+        verifiers.add((database, credential) -> keys.of(database).verify(credential));
+        KeysHandler handler = new KeysHandler(keys, audit, options.clock());
+        routes.add(Route.database(GET, "/api/v5/keys", Role.ADMIN, handler::list));
+        routes.add(Route.database(POST, "/api/v5/keys", Role.ADMIN, handler::create));
+        routes.add(Route.database(DELETE, "/api/v5/keys/{name}", Role.ADMIN, handler::revoke));
+    }
+
+    private void addDatabases() {
+        DatabasesHandler handler = new DatabasesHandler(databases, audit);
+        routes.add(Route.server(GET, "/api/v5/databases", Role.OPERATOR, handler::list));
+        routes.add(Route.server(POST, "/api/v5/databases", Role.OPERATOR, handler::create));
+        routes.add(Route.server(DELETE, "/api/v5/databases/{id}", Role.OPERATOR, handler::drop));
     }
 
     private void addData(PerDatabase<ServedDatabase> served) {

@@ -70,6 +70,7 @@ public final class Server implements HttpServer {
         this.databases = new Databases(main);
         try {
             Features features = new Features(options, databases, key.key(), served, resources::push);
+            databases.openListed();
             this.routes = features.routes;
             Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases);
             this.endpoint = HttpEndpoint.open(

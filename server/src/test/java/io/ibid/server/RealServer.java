@@ -66,6 +66,11 @@ public final class RealServer implements AutoCloseable {
         }
     }
 
+    /** Sends a request with the operator key. The body has single quotes in place of JSON's double ones. */
+    public HttpResponse<String> call(String method, String path, @Nullable String body) {
+        return send(method, path, KEY, body == null ? null : body.replace('\'', '"'));
+    }
+
     public HttpResponse<String> execute(String statement) {
         return execute("v5", statement, "{}");
     }

@@ -76,6 +76,7 @@ final class ServerThresholdTest {
         responsesAreBounded();
         statementsQueueTimeOutAndAreEndedByTheShutdown();
         aStalledRequestIsClosed();
+        keysAndDatabasesAreBounded();
         loginsAreBoundedAndExpire();
         remoteQueriesAreBounded();
         aBusyServerDelaysADeviceAndLosesNothing();
@@ -281,6 +282,23 @@ final class ServerThresholdTest {
                                 .elements())
                         .hasSize(200);
             }
+        }
+    }
+
+    private void keysAndDatabasesAreBounded() {
+        Tuning tuning = production.with(ServerThreshold.API_KEYS, 1).with(ServerThreshold.DATABASES, 2);
+        try (Tuning.Scope scope = tuning.install();
+                RealServer server = new RealServer(directory.resolve("bounded"))) {
+            assertThat(server.call("POST", "/api/v5/keys", "{'name': 'a', 'role': 'read'}")
+                            .statusCode())
+                    .isEqualTo(201);
+            assertThat(server.call("POST", "/api/v5/keys", "{'name': 'b', 'role': 'read'}")
+                            .body())
+                    .contains("may have 1 keys");
+            assertThat(server.call("POST", "/api/v5/databases", "{'id': 'a'}").statusCode())
+                    .isEqualTo(201);
+            assertThat(server.call("POST", "/api/v5/databases", "{'id': 'b'}").body())
+                    .contains("may have 2 databases");
         }
     }
 

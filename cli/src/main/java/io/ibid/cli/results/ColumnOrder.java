@@ -25,6 +25,11 @@ public final class ColumnOrder {
         this.listed = listed;
     }
 
+    /** These columns first. */
+    static ColumnOrder of(List<String> columns) {
+        return new ColumnOrder(new LinkedHashSet<>(columns));
+    }
+
     /** The order that a statement asks for; none when it is unknown to this version. */
     public static ColumnOrder of(String statement) {
         try {

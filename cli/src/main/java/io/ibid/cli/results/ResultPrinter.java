@@ -64,6 +64,24 @@ public final class ResultPrinter {
         printWarnings(answer);
     }
 
+    /** Prints an array of objects that no statement has made, with these columns first. */
+    public void printList(Value list, List<String> columnOrder) {
+        List<Value> elements = list instanceof Value.Array array ? array.elements() : List.of();
+        RowPrinter rows = format == OutputFormat.JSON
+                ? new JsonLines(out)
+                : new TablePages(out, ColumnOrder.of(columnOrder), columns);
+        for (Value element : elements) {
+            if (element instanceof Value.Struct row) {
+                rows.add(row);
+            }
+        }
+        rows.finish();
+        if (format == OutputFormat.TABLE) {
+            out.println("(" + Count.of(elements.size(), "row") + ")");
+        }
+        out.flush();
+    }
+
     private void printWarnings(Answer answer) {
         for (String warning : answer.warnings()) {
             Console.warning(err, warning);

@@ -50,6 +50,10 @@ public enum ServerThreshold implements Threshold {
     /** Size of all devices' responses to one remote query. */
     HTTP_REMOTE_RESPONSES_BYTES(Range.limit(32 << 20)),
 
+    /** Databases of a server, including the main one. */
+    DATABASES(Range.limit(100)),
+    /** API keys of a database, including expired ones. */
+    API_KEYS(Range.limit(1_000)),
     /** Length that an API key must have. */
     API_KEY_MIN_CHARS(Range.limit(16)),
     /** Size of the body of a login request. */

@@ -190,6 +190,11 @@ public final class OpenDatabase implements AutoCloseable {
         return metadata -> supportBundles.request(metadata, caller);
     }
 
+    /** What this database was opened with. */
+    public DatabaseOptions options() {
+        return options;
+    }
+
     public String databaseId() {
         return options.databaseId();
     }

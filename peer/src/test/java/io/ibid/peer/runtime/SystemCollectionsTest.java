@@ -55,8 +55,12 @@ class SystemCollectionsTest {
     }
 
     private String refused(String statement, Caller caller) {
+        return refused(statement, caller, ErrorCode.QUERY_UNSUPPORTED);
+    }
+
+    private String refused(String statement, Caller caller, ErrorCode code) {
         IbidException refusal = catchThrowableOfType(IbidException.class, () -> rows(statement, caller));
-        assertThat(refusal.code()).isEqualTo(ErrorCode.QUERY_UNSUPPORTED);
+        assertThat(refusal.code()).isEqualTo(code);
         return refusal.getMessage().lines().findFirst().orElseThrow();
     }
 
@@ -185,8 +189,11 @@ class SystemCollectionsTest {
             assertThat(rows("SELECT * FROM c JOIN system:vitals v ON v.cores > c.n OR c._id = 1", caller))
                     .hasSize(1);
         }
-        assertThat(refused("INSERT INTO d SELECT c._id FROM c JOIN c b ON b._id = c._id", Caller.HTTP_READONLY))
-                .contains("INSERT needs a key of the role readwrite or admin");
+        assertThat(refused(
+                        "INSERT INTO d SELECT c._id FROM c JOIN c b ON b._id = c._id",
+                        Caller.HTTP_READONLY,
+                        ErrorCode.PERMISSION_DENIED))
+                .contains("INSERT needs a key of the role write or admin");
         for (String statement : List.of(
                 "EVICT FROM c WHERE FALSE", "SHOW ALL", "ALTER SYSTEM RESET ALL", "DROP INDEX IF EXISTS i ON c")) {
             rows(statement, Caller.HTTP_ADMIN);
@@ -198,8 +205,8 @@ class SystemCollectionsTest {
                 "UPDATE c SET n = 1",
                 "DELETE FROM c WHERE FALSE")) {
             rows(statement, Caller.HTTP_READWRITE);
-            assertThat(refused(statement, Caller.HTTP_READONLY))
-                    .contains(" needs a key of the role readwrite or admin");
+            assertThat(refused(statement, Caller.HTTP_READONLY, ErrorCode.PERMISSION_DENIED))
+                    .contains(" needs a key of the role write or admin");
         }
     }
 }

@@ -45,6 +45,7 @@ public final class ExecuteHandler {
             if (atLeast != null) {
                 awaitCommit(database, atLeast);
             }
+            principal.requireValid();
             return pool.run(
                     interest -> runner.run(
                             body,

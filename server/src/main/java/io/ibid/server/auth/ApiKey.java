@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 
 /**
- * The key that clients have to show, known only by its SHA-256: a key is random and long, so that a fast hash is as good as a slow
+ * The operator key, known only by its SHA-256: a key is random and long, so that a fast hash is as good as a slow
  * one. Compared in constant time.
  */
 public final class ApiKey {
@@ -60,7 +60,7 @@ public final class ApiKey {
         return MessageDigest.isEqual(hash, sha256(text));
     }
 
-    private static byte[] sha256(String text) {
+    static byte[] sha256(String text) {
         return Sha256.digest().digest(text.getBytes(StandardCharsets.UTF_8));
     }
 }

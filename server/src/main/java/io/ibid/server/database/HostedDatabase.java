@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One database of a server, with the state that features keep for it. Thread-safe. */
+/** One database of a server, with the state that features keep for it. Any thread may use it; only {@link Databases} opens and closes it. */
 public final class HostedDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(HostedDatabase.class);
 
@@ -30,7 +30,7 @@ public final class HostedDatabase {
         return database;
     }
 
-    synchronized void addState(PerDatabase<?> feature, Object state) {
+    void addState(PerDatabase<?> feature, Object state) {
         states.put(feature, state);
         if (state instanceof AutoCloseable closeable) {
             closeables.push(closeable);
@@ -41,13 +41,19 @@ public final class HostedDatabase {
         return Objects.requireNonNull(states.get(feature), "the state of a feature was requested before it was opened");
     }
 
+    /** Closes the features' states and the database. A failure is logged, so that other databases are still closed. */
+    void close() {
+        closeables.addLast(database);
+        closeStates();
+    }
+
     /** Closes the features' states, the newest first. The database stays open. */
-    synchronized void closeStates() {
+    void closeStates() {
         while (!closeables.isEmpty()) {
             try {
                 closeables.pop().close();
             } catch (Exception e) {
-                LOG.error("Cannot close a feature of the database {}", id(), e);
+                LOG.error("Cannot close the database {} cleanly", id(), e);
             }
         }
     }

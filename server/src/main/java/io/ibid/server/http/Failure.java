@@ -37,6 +37,10 @@ public record Failure(int status, String code, String description, Map<String, S
         return new Failure(401, ErrorCode.AUTHENTICATION_FAILED.text(), description).with("WWW-Authenticate", "Bearer");
     }
 
+    public static Failure conflict(String description) {
+        return new Failure(409, "http/conflict", description);
+    }
+
     public static Failure notFound(String description) {
         return new Failure(404, "http/not-found", description);
     }
@@ -90,6 +94,7 @@ public record Failure(int status, String code, String description, Map<String, S
                     STORE_TRANSACTION_READ_ONLY,
                     VALIDATION,
                     SDK_UNSUPPORTED -> 400;
+            case PERMISSION_DENIED -> 401;
             case STORE_CLOSED -> 503;
             default -> 500;
         };

@@ -62,6 +62,7 @@ final class PlainErrors implements DirectHandler {
         }
         String description = message == null || message.isBlank() ? status.reasonPhrase() : message;
         return switch (status.code()) {
+            case 404 -> Failure.notFound(description);
             case 413 -> RequestBody.tooLarge();
             case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);

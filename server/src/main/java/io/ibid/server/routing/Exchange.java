@@ -145,7 +145,9 @@ public final class Exchange {
     public Value readBody() throws InterruptedException {
         Format format = bodyFormat();
         try (BodyBudget.Share memory = bodyMemory()) {
-            return format.parse(RequestBody.read(request, memory));
+            byte[] body = RequestBody.read(request, memory);
+            principal.requireValid();
+            return format.parse(body);
         }
     }
 

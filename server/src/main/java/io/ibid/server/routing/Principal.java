@@ -22,6 +22,14 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
         return validity.getAsBoolean();
     }
 
+    /** @throws Refusal 401 if the credential has expired or was revoked since the request began */
+    public void requireValid() {
+        if (!isValid()) {
+            throw Failure.unauthorized("the credential of " + name + " has expired or was revoked")
+                    .refusal();
+        }
+    }
+
     /** Whether the permissions exclude any document. */
     public boolean isRestricted() {
         return !permissions.readsEverything() || !permissions.writesEverything();

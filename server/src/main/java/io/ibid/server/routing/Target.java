@@ -4,6 +4,7 @@ import io.helidon.http.Method;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param segments of the path, without the database
  * @param routes those of the path, one for each method; empty if nothing is served there
  * @param database the one that the path or the host name names; null if neither names one
- * @param problem why there are no routes
+ * @param problem why there are no routes; null if there are
  */
 record Target(
-        List<String> segments, List<Route> routes, @Nullable HostedDatabase database, String problem) {
+        List<String> segments,
+        List<Route> routes,
+        @Nullable HostedDatabase database,
+        @Nullable Failure problem) {
     /** The scheme and host with which a request line in absolute form begins. */
     private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*/?");
 
@@ -25,22 +29,30 @@ record Target(
     static Target of(String rawPath, @Nullable String host, RouteTable table, Databases databases) {
         String path =
                 rawPath.startsWith("/") ? rawPath : ORIGIN.matcher(rawPath).replaceFirst("/");
+        try {
+            return resolve(path, host, table, databases);
+        } catch (Refusal unavailable) {
+            return new Target(List.of(), List.of(), null, unavailable.failure());
+        }
+    }
+
+    private static Target resolve(String path, @Nullable String host, RouteTable table, Databases databases) {
         List<String> segments = RouteTable.segments(path);
         List<Route> routes = table.matching(segments);
         if (!routes.isEmpty()) {
-            return new Target(segments, routes, databases.findByHost(host), "");
+            return new Target(segments, routes, databases.findByHost(host), null);
         }
         List<String> rest = segments.subList(1, segments.size());
         routes = table.matching(rest);
         HostedDatabase named = databases.find(segments.getFirst());
         if (named != null && !routes.isEmpty()) {
-            return new Target(rest, routes, named, "");
+            return new Target(rest, routes, named, null);
         }
         boolean needsDatabase = !routes.isEmpty() || rest.equals(List.of("_ditto"));
         String problem = named == null && needsDatabase
                 ? "this server has no database " + segments.getFirst()
                 : nothingAt(path, named == null ? segments : rest);
-        return new Target(segments, List.of(), null, problem);
+        return new Target(segments, List.of(), null, Failure.notFound(problem));
     }
 
     private static String nothingAt(String path, List<String> segments) {
@@ -68,8 +80,8 @@ record Target(
 
     /** Why no route serves this method here. */
     Failure failure(Method method) {
-        if (routes.isEmpty()) {
-            return Failure.notFound(problem);
+        if (problem != null) {
+            return problem;
         }
         List<String> allowed =
                 routes.stream().map(route -> route.method().text()).toList();

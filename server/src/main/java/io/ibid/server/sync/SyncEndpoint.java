@@ -1,21 +1,33 @@
 package io.ibid.server.sync;
 
+import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
+
 import io.helidon.common.buffers.BufferData;
+import io.helidon.http.DirectHandler;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
+import io.helidon.http.RequestException;
+import io.helidon.http.Status;
 import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
-import io.helidon.websocket.WsUpgradeException;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.server.auth.DeviceTokens;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Accepts the WebSockets at {@code /_ditto} and {@code /<database>/_ditto}, and gives each to its database. */
+/** Accepts the WebSockets at {@code /_ditto} and {@code /<database>/_ditto}, and gives each to its database: the one that its path or host name names, or else the one that its HELLO names. */
 public final class SyncEndpoint {
     private static final String PATH = "/_ditto";
 
@@ -37,24 +49,83 @@ public final class SyncEndpoint {
         return new SyncSocket(tokens.of(database), clock, database.open().sync()::attach);
     }
 
+    private @Nullable HostedDatabase namedBy(String path, Headers headers) {
+        try {
+            if (path.equals(PATH)) {
+                return databases.findByHost(headers.first(HeaderNames.HOST).orElse(null));
+            }
+            HostedDatabase named = databases.find(path.substring(1, path.length() - PATH.length()));
+            if (named == null) {
+                throw Failure.notFound("no database is served at " + path).refusal();
+            }
+            return named;
+        } catch (Refusal refusal) {
+            Failure failure = refusal.failure();
+            throw RequestException.builder()
+                    .type(DirectHandler.EventType.OTHER)
+                    .status(Status.create(failure.status()))
+                    .message(failure.description())
+                    .build();
+        }
+    }
+
+    /** Whatever names no open database goes to the main one, whose session tells the device what is wrong. */
+    private HostedDatabase namedByHello(byte[] frame) {
+        try {
+            FrameReader reader = new FrameReader();
+            reader.open(frame);
+            HostedDatabase named =
+                    reader.next() instanceof Message.Hello hello ? databases.find(hello.databaseId()) : null;
+            return named != null ? named : databases.main();
+        } catch (IbidException | Refusal unusable) {
+            return databases.main();
+        }
+    }
+
     /** Chooses the database of one connection, then delegates to its socket. Confined to the connection's thread. */
     private final class Connection implements WsListener {
-        private WsListener socket = new WsListener() {};
+        private WsListener socket = new AwaitingHello();
 
-        /** The web server treats a rejected upgrade as an ordinary request, which gets 404 with the reason. */
+        /** Stands in for the socket until the first message names the database. A device sends its HELLO without waiting for ours. */
+        private final class AwaitingHello implements WsListener {
+            private final CompletableFuture<Boolean> spoke = new CompletableFuture<>();
+
+            @Override
+            public void onOpen(WsSession session) {
+                Thread reading = Thread.currentThread();
+                var unused = spoke.completeOnTimeout(false, HANDSHAKE_TIMEOUT_MS.value(), TimeUnit.MILLISECONDS)
+                        .thenAccept(inTime -> {
+                            if (!inTime) {
+                                reading.interrupt(); // closes the connection
+                            }
+                        });
+            }
+
+            @Override
+            public void onMessage(WsSession session, BufferData data, boolean last) {
+                byte[] frame = data.readBytes();
+                open(namedByHello(frame), session).onMessage(session, BufferData.create(frame), last);
+            }
+
+            @Override
+            public void onMessage(WsSession session, String text, boolean last) {
+                open(databases.main(), session).onMessage(session, text, last);
+            }
+
+            private WsListener open(HostedDatabase database, WsSession session) {
+                spoke.complete(true);
+                socket = socketOf(database);
+                socket.onOpen(session);
+                return socket;
+            }
+        }
+
         @Override
         public Optional<Headers> onHttpUpgrade(HttpPrologue prologue, Headers headers) {
-            String path = prologue.uriPath().path();
-            HostedDatabase named;
-            if (path.equals(PATH)) {
-                named = databases.findByHost(headers.first(HeaderNames.HOST).orElse(null));
-            } else {
-                named = databases.find(path.substring(1, path.length() - PATH.length()));
-                if (named == null) {
-                    throw new WsUpgradeException("no database is served at " + path);
-                }
+            HostedDatabase named = namedBy(prologue.uriPath().path(), headers);
+            if (named != null || databases.hasOnlyMain()) {
+                socket = socketOf(named != null ? named : databases.main());
             }
-            socket = socketOf(named != null ? named : databases.main());
             return Optional.empty();
         }
 

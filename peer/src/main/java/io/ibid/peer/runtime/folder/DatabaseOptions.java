@@ -96,6 +96,18 @@ public record DatabaseOptions(
         return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, environment, values);
     }
 
+    /**
+     * The same for a further database of a server, in a folder beside this one's. It has the small profile, because memtables lie outside the
+     * heap and its budget, and each database has its own.
+     */
+    public DatabaseOptions sibling(String id) {
+        String checked = peer(null, id).databaseId();
+        Path folder = directory == null
+                ? null
+                : directory.toAbsolutePath().normalize().resolveSibling(checked);
+        return new DatabaseOptions(folder, checked, Profile.SMALL, server, workers, sharedKey, environment, parameters);
+    }
+
     /** What the core is opened with. */
     public DatabaseConfig config(StoreIdentity identity) {
         Parameters initial = new Parameters(server, environment, parameters);

@@ -6,9 +6,9 @@ public enum Caller {
     SDK("SDK"),
     /** A client of HTTP with a key of the role {@code admin}: everything that this process may. */
     HTTP_ADMIN("http_api"),
-    /** One with a key of the role {@code readwrite}: reads and writes documents. */
+    /** One with a key of the role {@code write}: reads and writes documents. */
     HTTP_READWRITE("http_api"),
-    /** One with a key of the role {@code readonly}: reads documents. */
+    /** One with a key of the role {@code read}: reads documents. */
     HTTP_READONLY("http_api"),
     /** The server of this device, with a remote query: reads. */
     SERVER("remote_query");

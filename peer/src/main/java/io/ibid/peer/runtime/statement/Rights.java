@@ -70,7 +70,8 @@ public record Rights(boolean server, boolean inMemory) {
                     throw statement.refusal(kind.text() + " needs a key of the role admin");
                 }
                 if (kind.isMutation()) {
-                    throw statement.refusal(kind.text() + " needs a key of the role readwrite or admin");
+                    throw new IbidException(
+                            ErrorCode.PERMISSION_DENIED, kind.text() + " needs a key of the role write or admin");
                 }
             }
             case SERVER -> {

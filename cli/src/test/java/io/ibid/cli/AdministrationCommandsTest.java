@@ -1,0 +1,108 @@
+package io.ibid.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code keys} and {@code databases}, against a server in this process. */
+@Tag("slow")
+final class AdministrationCommandsTest {
+    private static final String KEY = "the key of the operator";
+
+    private static Path data;
+    private static OpenDatabase main;
+    private static Server server;
+
+    private record Result(int code, String out, String err) {}
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        data = folder;
+        main = OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo"));
+        server = Server.start(main, new ServerOptions("127.0.0.1", 0).operatorKey(KEY));
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+        main.close();
+    }
+
+    private static Result run(String key, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        String[] all = Stream.concat(
+                        Stream.of(arguments), Stream.of("--url", "http://127.0.0.1:" + server.port(), "--api-key", key))
+                .toArray(String[]::new);
+        int code = Main.run(new PrintWriter(out), new PrintWriter(err), all);
+        return new Result(code, out.toString(), err.toString());
+    }
+
+    @Test
+    void a_database_and_its_key_are_created_used_listed_and_removed() {
+        assertThat(run(KEY, "databases", "create", "shop").out()).isEqualTo("created the database \"shop\"\n");
+        assertThat(run(KEY, "databases", "list").out()).contains("demo", "shop", "(2 rows)");
+        Result created = run(KEY, "keys", "create", "--name", "till 1", "--role", "read", "--database", "shop");
+        assertThat(created.out()).matches("[A-Za-z0-9]{50}\n");
+        String key = created.out().strip();
+        assertThat(created.err()).contains("expires at").doesNotContain(key);
+        assertThat(run(key, "dql", "--database", "shop", "SELECT 1").code()).isZero();
+        assertThat(run(key, "keys", "list", "--database", "shop").err()).contains("needs a key of the role admin");
+        assertThat(run(KEY, "keys", "list", "--database", "shop").out())
+                .contains("till 1", "read")
+                .doesNotContain(key);
+        assertThat(run(KEY, "keys", "list", "--database", "shop", "--format", "json")
+                        .out())
+                .hasLineCount(1)
+                .contains("\"name\":\"till 1\"");
+        assertThat(run(KEY, "keys", "revoke", "till 1", "--database", "shop").code())
+                .isZero();
+        assertThat(run(key, "dql", "--database", "shop", "SELECT 1").err()).contains("invalid API key");
+        assertThat(run(KEY, "databases", "drop", "shop", "--format", "json").out())
+                .isEqualTo("{\"id\":\"shop\"}\n");
+        assertThat(run(KEY, "databases", "drop", "shop").code()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            null                                                    | must hold a JSON object
+            {"read":                                                | permissions.json
+            {"raed": {}}                                            | unknown field raed
+            {"read": {"queriesByCollection": {"c": ["shop == 1"]}}} | shop
+            """)
+    void a_bad_file_of_permissions_creates_no_key(String content, String cause) throws IOException {
+        Path file = Files.writeString(data.resolve("permissions.json"), content);
+        Result result = run(KEY, "keys", "create", "--name", "bad", "--role", "read", "--permissions", file.toString());
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).startsWith("error: --permissions " + file).contains(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "keys create --name a",
+        "keys create --role read",
+        "keys list --role read",
+        "keys revoke",
+        "databases drop"
+    })
+    void wrong_usage_is_exit_code_2(String line) {
+        assertThat(run(KEY, line.split(" ")).code()).isEqualTo(2);
+    }
+}

@@ -1,0 +1,63 @@
+package io.ibid.server.admin;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.server.audit.AuditLog;
+import io.ibid.server.database.Databases;
+import io.ibid.server.routing.Exchange;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The routes that create, list and drop the databases of a server. */
+public final class DatabasesHandler {
+    private final Databases databases;
+    private final AuditLog audit;
+
+    public DatabasesHandler(Databases databases, AuditLog audit) {
+        this.databases = databases;
+        this.audit = audit;
+    }
+
+    public void create(Exchange exchange) throws InterruptedException {
+        if (!(exchange.readBody() instanceof Value.Struct body
+                && body.size() == 1
+                && body.get("id") instanceof Value.Text(String id))) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "cannot create a database: the body must be an object with one string, \"id\"");
+        }
+        respond(exchange, 201, "database.create", databases.create(id).id());
+    }
+
+    public void drop(Exchange exchange) {
+        String id = databases.drop(exchange.parameter("id"));
+        respond(exchange, 200, "database.drop", id);
+    }
+
+    private void respond(Exchange exchange, int status, String action, String id) {
+        Value.Struct database = Value.Struct.builder(1).put("id", Value.of(id)).build();
+        audit.record(exchange, action, database);
+        exchange.sendJson(status, database);
+    }
+
+    public void list(Exchange exchange) {
+        Map<String, Value> rows = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        databases.all().forEach(database -> rows.put(database.id(), row(database.id(), Value.NULL)));
+        databases.unavailable().forEach((id, error) -> rows.put(id, row(id, Value.of(error))));
+        exchange.sendJson(
+                200,
+                Value.Struct.builder(1)
+                        .put("databases", new Value.Array(List.copyOf(rows.values())))
+                        .build());
+    }
+
+    private Value row(String id, Value error) {
+        return Value.Struct.builder(3)
+                .put("id", Value.of(id))
+                .put("main", Value.of(id.equals(databases.main().id())))
+                .put("error", error)
+                .build();
+    }
+}

@@ -1,0 +1,68 @@
+package io.ibid.server.auth;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.value.Value;
+import io.ibid.server.routing.Role;
+import java.time.Instant;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An API key of one database, as it is stored: everything but the key itself.
+ *
+ * @param hash the key's SHA-256, in hexadecimal
+ * @param permissions null: all documents
+ * @param expiresAt null: never
+ */
+public record IssuedKey(
+        String name,
+        Role role,
+        @Nullable Permissions permissions,
+        Instant createdAt,
+        @Nullable Instant expiresAt,
+        String hash) {
+
+    /** Remote queries reach data that devices never sync, so only administrators have them by default. */
+    private static final Permissions ALL_DOCUMENTS =
+            Permissions.parse("{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}");
+
+    public boolean isExpiredAt(Instant now) {
+        return expiresAt != null && !now.isBefore(expiresAt);
+    }
+
+    Permissions effectivePermissions() {
+        if (permissions != null) {
+            return permissions;
+        }
+        return role == Role.ADMIN ? Permissions.ALL : ALL_DOCUMENTS;
+    }
+
+    /** The fields that may be shown. */
+    public Value.Struct.Builder describe() {
+        return Value.Struct.builder()
+                .put("name", Value.of(name))
+                .put("role", Value.of(role.text()))
+                .put("permissions", permissions == null ? Value.NULL : permissions.toValue())
+                .put("createdAt", Value.of(createdAt.toString()))
+                .put("expiresAt", expiresAt == null ? Value.NULL : Value.of(expiresAt.toString()));
+    }
+
+    Value encode() {
+        return describe().put("sha256", Value.of(hash)).build();
+    }
+
+    static IssuedKey decode(Value stored) {
+        Value.Struct fields = (Value.Struct) stored;
+        return new IssuedKey(
+                text(fields, "name"),
+                Role.valueOf(text(fields, "role").toUpperCase(Locale.ROOT)),
+                fields.get("permissions") instanceof Value.Struct rules ? Permissions.parse(rules) : null,
+                Instant.parse(text(fields, "createdAt")),
+                fields.get("expiresAt") instanceof Value.Text(String time) ? Instant.parse(time) : null,
+                text(fields, "sha256"));
+    }
+
+    private static String text(Value.Struct fields, String name) {
+        return ((Value.Text) fields.get(name)).value();
+    }
+}

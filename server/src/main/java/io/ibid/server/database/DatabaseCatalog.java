@@ -1,0 +1,99 @@
+package io.ibid.server.database;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.BlockingLocalState;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseDeletion;
+import io.ibid.server.http.Failure;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Set;
+
+/**
+ * The durable list of a server's further databases, and their folders, which lie beside the main database's. The list is in the main
+ * database's local state. It records a creation or a drop before the folder changes, so that the next start completes what a crash
+ * interrupted. No folder that is not on the list is ever opened or deleted. The caller serializes calls.
+ */
+final class DatabaseCatalog {
+    private static final String LISTED = "databases";
+    private static final String DROPPED = "dropped_databases";
+    /** The entry of a database whose folder may not exist yet. */
+    private static final Value CREATING = Value.of("creating");
+
+    private static final Value CREATED = Value.of("created");
+
+    private final OpenDatabase main;
+    private final BlockingLocalState state;
+
+    DatabaseCatalog(OpenDatabase main) {
+        this.main = main;
+        this.state = main.localState();
+    }
+
+    Set<String> listed() {
+        return state.list(LISTED).keySet();
+    }
+
+    /** The databases whose folders are still to be deleted. */
+    Set<String> dropped() {
+        return state.list(DROPPED).keySet();
+    }
+
+    /** @throws Refusal 409 if something else has the name of its folder */
+    void add(String id) {
+        Path folder = folder(id);
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            throw Failure.conflict("cannot create the database " + id + ": " + folder
+                            + " exists and does not belong to this server; move it away or choose another id")
+                    .refusal();
+        }
+        state.put(LISTED, id, CREATING);
+    }
+
+    /** Opens a listed database. One whose folder has disappeared is an error, not a new empty database. */
+    OpenDatabase open(String id) {
+        boolean isNew = CREATING.equals(state.get(LISTED, id));
+        if (!isNew && !Files.isDirectory(folder(id).resolve("ditto_store"))) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the store in " + folder(id) + " is missing; restore the folder, or drop the database");
+        }
+        OpenDatabase database = OpenDatabase.open(main.options().sibling(id));
+        try {
+            if (isNew) {
+                state.put(LISTED, id, CREATED);
+            }
+            return database;
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    /** Takes a database off the list. {@link #delete} follows, once it is closed. */
+    void drop(String id) {
+        state.update(new LocalState.Update().remove(LISTED, id).put(DROPPED, id, Value.TRUE));
+    }
+
+    /** A deletion that fails is not retried at a later start, when the folder might hold something else. */
+    void delete(String id) {
+        try {
+            DatabaseDeletion.delete(folder(id), id);
+        } catch (IbidException e) {
+            throw new IbidException(
+                    e.code(),
+                    "the database " + id + " was dropped, but its folder must be deleted by hand: " + e.getMessage(),
+                    e);
+        } finally {
+            state.remove(DROPPED, id);
+        }
+    }
+
+    private Path folder(String id) {
+        return main.directory().resolveSibling(id);
+    }
+}
