@@ -55,6 +55,7 @@ class ArchitectureTest {
                 "sync", List.of("auth", "channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("remote", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
+        IMPORTS.put("revocation", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
         IMPORTS.put(
                 "database",
@@ -69,6 +70,7 @@ class ArchitectureTest {
                         "mesh",
                         "query",
                         "remote",
+                        "revocation",
                         "settings",
                         "storage",
                         "store",

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.scenario.Bias;
-import io.ibid.simulation.scenario.Forbidden;
 import io.ibid.simulation.scenario.Stage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class PermissionTest {
     void an_eviction_is_not_told_to_who_may_not_know_of_the_document() {
         Lab lab = new Lab();
         SimulatedPeer server = lab.peer(true);
-        server.guard(new Forbidden(Stage.key("secret"), null, server.peerKey()));
+        server.guard(SimulatedAuthority.allBut(Stage.key("secret")));
         lab.start(server, List.of());
         lab.start(lab.peer(false), List.of(server));
         List<String> ids = List.of("t0-secret", "t0-open");

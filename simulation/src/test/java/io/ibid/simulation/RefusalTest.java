@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.scenario.Forbidden;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +94,7 @@ class RefusalTest extends SessionScene {
         server = lab.peer(true);
         device = lab.peer(false);
         DocumentKey key = new DocumentKey("cars", DocumentId.of(Value.of("secret")));
-        server.guard(new Forbidden(key, null, server.peerKey()));
+        server.guard(SimulatedAuthority.allBut(key));
         lab.start(server, List.of());
         lab.start(device, List.of(server), CARS);
         lab.write(device, t -> {

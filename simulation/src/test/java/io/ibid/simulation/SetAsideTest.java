@@ -2,17 +2,17 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.scenario.Forbidden;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class SetAsideTest extends DegradationScene {
         lab = where;
         server = lab.peer(true);
         device = lab.peer(false);
-        server.guard(new Forbidden(SECRET, null, server.peerKey()));
+        server.guard(SimulatedAuthority.allBut(SECRET));
         lab.start(server, List.of());
         lab.start(device, List.of(server), CARS);
         insert(device, "before");
@@ -77,7 +77,7 @@ class SetAsideTest extends DegradationScene {
         assertOnlySecretIsSetAside();
         assertThat(lab.resets()).isEmpty();
 
-        server.guard(Access.ALL);
+        server.guard(Permissions.ALL);
         restartServer();
         assertThat(Lab.knows(server, "cars", "secret")).isTrue();
         assertNothingIsSetAside();

@@ -3,17 +3,13 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.peer.Access;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,27 +186,7 @@ class UnsyncedEvictionTest extends SessionScene {
     void refused_documents_hold_up_neither_the_release_of_the_others_nor_the_status() {
         remote = lab.peer(true);
         device = lab.peer(false);
-        remote.guard(new Access() {
-            @Override
-            public boolean isInScope(RemotePeer partner, String collection) {
-                return true;
-            }
-
-            @Override
-            public SortedSet<String> scopedCollections() {
-                return new TreeSet<>();
-            }
-
-            @Override
-            public boolean mayRead(RemotePeer partner, DocumentKey key) {
-                return true;
-            }
-
-            @Override
-            public boolean mayWrite(RemotePeer partner, DocumentKey key) {
-                return !key.id().value().toString().contains("forbidden");
-            }
-        });
+        remote.guard(SimulatedAuthority.permit("orders", "true", "!contains(_id, 'forbidden')"));
         lab.start(remote, List.of());
         lab.start(device, List.of(remote));
         lab.write(device, t -> Lab.insert(t, "orders", "forbidden before", "status", "OPEN"));

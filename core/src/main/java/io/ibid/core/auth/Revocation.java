@@ -24,12 +24,14 @@ public final class Revocation {
     /** The largest encoding. */
     public static final int BYTES_MAX = 8 << 10;
 
+    /** The length of an {@link #id} in bytes. */
+    public static final int ID_BYTES = 16;
+
     /** Starts the signed bytes, so that no other signature of the authority can pass for a revocation. */
     private static final String DOMAIN = "ibid revocation 1";
 
     private static final String USER = "userID";
     private static final String METADATA = "identityServiceMetadata";
-    private static final int ID_BYTES = 16;
 
     private final String filter;
     private final Value.Struct args;

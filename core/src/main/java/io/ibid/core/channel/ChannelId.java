@@ -8,7 +8,8 @@ import io.ibid.core.value.MalformedException;
 public enum ChannelId {
     PRESENCE(1, "presence"),
     ATTACHMENTS(2, "attachments"),
-    REMOTE_QUERIES(3, "remote queries");
+    REMOTE_QUERIES(3, "remote queries"),
+    REVOCATIONS(4, "revocations");
 
     public static final int HEADER_BYTES = 2;
 

@@ -1,5 +1,6 @@
 package io.ibid.core.channel;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 
@@ -9,8 +10,15 @@ public interface ChannelLink {
     /** The key of the remote peer. */
     PeerKey peerKey();
 
-    /** Whether the remote peer claims to be a server. */
-    boolean isServer();
+    /** What the transport has verified about the remote peer. */
+    Grant grant();
+
+    default boolean isServer() {
+        return grant().isServer();
+    }
+
+    /** Whether the remote peer exchanges revocations, and vouches for references to attachments. */
+    boolean usesLogins();
 
     /** Whether this side dialled, and so chose the remote peer. */
     boolean isDialler();

@@ -2,6 +2,7 @@ package io.ibid.core.database;
 
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.Presence;
+import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
@@ -14,16 +15,23 @@ final class ActiveSettings {
     private final Parameters parameters;
     private final SyncEngine sync;
     private final Presence presence;
+    private final Revocations revocations;
     private final LiveQueries liveQueries;
     /** Derived from the values that were read last. */
     private volatile StatementSettings cached;
     /** The settings with which observers computed their results. Loop only. */
     private ReadSettings observed;
 
-    ActiveSettings(Parameters parameters, SyncEngine sync, Presence presence, LiveQueries liveQueries) {
+    ActiveSettings(
+            Parameters parameters,
+            SyncEngine sync,
+            Presence presence,
+            Revocations revocations,
+            LiveQueries liveQueries) {
         this.parameters = parameters;
         this.sync = sync;
         this.presence = presence;
+        this.revocations = revocations;
         this.liveQueries = liveQueries;
         this.cached = StatementSettings.of(parameters.current(), sync);
         this.observed = cached.reading();
@@ -47,6 +55,7 @@ final class ActiveSettings {
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
         sync.setInitialSync(InitialSync.of(values));
+        revocations.setEnforced(values.get(Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
         sync.status()
                 .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));

@@ -1,13 +1,16 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.Attachments;
+import io.ibid.core.auth.Login;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Env;
+import io.ibid.core.error.Ablation;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.remote.RemoteQueries;
+import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.Commit;
@@ -42,6 +45,9 @@ public final class Database {
     private final ActiveSettings settings;
     private final SmallPeerInfo smallPeerInfo;
     private final Indexing indexing;
+    private final Revocations revocations;
+    private final ForbiddenDocuments forbidden;
+    private final boolean evictsForbidden;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
@@ -77,7 +83,6 @@ public final class Database {
                 env,
                 publisher::snapshotForSessions,
                 writer,
-                config.access(),
                 () -> settings().options(),
                 config.ablation());
         this.requests = new Requests(
@@ -94,15 +99,20 @@ public final class Database {
         this.presence = new Presence(config.sync().peerKey(), config.sync().isServer(), env);
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
-        List.of(attachments, presence, remoteQueries).forEach(sync::addSideChannel);
-        this.settings = new ActiveSettings(parameters, sync, presence, liveQueries);
+        this.revocations =
+                new Revocations(env, localState, () -> sync.access().login().authorities(), sync::endRevoked);
+        sync.setRevocations(revocations::find);
+        store.register(revocations);
+        List.of(attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
+        this.settings = new ActiveSettings(parameters, sync, presence, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();
         new Housekeeping(this, env.timers(), config).start();
         if (!config.sync().isServer()) {
             attachments.collect();
         }
-        ForbiddenDocuments.watch(this, env, config);
+        this.forbidden = new ForbiddenDocuments(this, env);
+        this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
         this.indexing = new Indexing(writer);
     }
 
@@ -183,6 +193,22 @@ public final class Database {
     /** Loop. Sessions, subscriptions and addresses. The caller starts it. */
     public SyncEngine sync() {
         return sync;
+    }
+
+    /**
+     * Loop. Applies this peer's own login, before sync starts and after each new one. Sessions restart if the permissions have changed, and
+     * documents that may no longer be read are evicted.
+     */
+    public void setLogin(Login login) {
+        sync.setLogin(login);
+        if (evictsForbidden) {
+            forbidden.apply(login.grant().permissions());
+        }
+    }
+
+    /** Loop, except for listing and finding. The revoked logins. */
+    public Revocations revocations() {
+        return revocations;
     }
 
     /** Loop. The contents of attachments. */

@@ -6,7 +6,6 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.threshold.StoreThreshold;
 
@@ -15,11 +14,15 @@ import io.ibid.core.threshold.StoreThreshold;
  *
  * @param parameters the system parameters, which ALTER SYSTEM changes while the database is open
  * @param sync role and limits of sync
- * @param access what remote peers may read and write
  */
-public record DatabaseConfig(
-        StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync, Access access) {
+public record DatabaseConfig(StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync) {
     private static final long HOUR_MS = 3_600_000;
+
+    /** For {@code DatabaseOptions}, which still passes {@code Access.ALL}. */
+    public DatabaseConfig(
+            StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync, boolean unused) {
+        this(identity, ablation, parameters, sync);
+    }
 
     /** How many hours the settings say that tombstones are kept; 0 for ever. */
     static long tombstoneHours(ParameterValues values) {

@@ -1,132 +1,222 @@
 package io.ibid.core.database;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.Ablation;
-import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
-import java.util.ArrayList;
-import java.util.List;
+import io.ibid.core.value.Value;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Evicts what this device may not have any more, by its own credential, each document once a server has what was written here. Nobody has to
- * tell it which: a partner could only name documents that the device is the first to know of (docs/decisions/permissions.md). Confinement: loop.
+ * Evicts the documents that this device's login may not read, and deletes their attachments (docs/decisions/permissions.md). A document with
+ * changes that are only here stays until a server has accepted them. A document that the device may write, and has written since its read
+ * rules last changed, stays too: it reveals nothing to its author. Loop only.
  */
 final class ForbiddenDocuments {
     private static final Logger log = Logs.of(ForbiddenDocuments.class);
+    private static final long FIRST_DELAY_MS = 100;
+    private static final long DELAY_MS_MAX = 10_000;
 
-    private static final long LOOK_EVERY_MS = 10_000;
+    /** The local state that holds the read rules, and the commit at which they took effect. */
+    private static final String NAMESPACE = "login";
+
+    private static final String READ_RULES = "read rules";
 
     private final Database database;
     private final Env env;
-    private final Predicate<DocumentKey> allowed;
-    /** No forbidden document is here whose last change is not after this commit. */
-    private long cleanUpTo;
 
-    private ForbiddenDocuments(Database database, Env env, Predicate<DocumentKey> allowed) {
+    /** Null while the login may read everything. */
+    private @Nullable Sweep current;
+
+    ForbiddenDocuments(Database database, Env env) {
         this.database = database;
         this.env = env;
-        this.allowed = allowed;
     }
 
-    /** From now on it runs by itself, where there is something that this device may not have. */
-    static void watch(Database database, Env env, DatabaseConfig config) {
-        Predicate<DocumentKey> allowed = config.access().own();
-        if (allowed != null && !config.ablation().has(Ablation.Switch.NOREVOKE)) {
-            env.timers().after(0, new ForbiddenDocuments(database, env, allowed)::look);
+    /** Starts over with the permissions of a new login. */
+    void apply(Permissions permissions) {
+        if (current != null && current.permissions.equals(permissions)) {
+            return;
+        }
+        long rulesSince = recordReadRules(permissions);
+        current = permissions.readsEverything() ? null : new Sweep(permissions, rulesSince);
+        if (current != null) {
+            current.scheduleScan();
         }
     }
 
-    private void look() {
-        long serverHas = database.sync().peers().serverHas();
-        SyncScopes scopes = database.parameters().current().get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
-        Published published = database.published();
-        List<DocumentKey> found = new ArrayList<>();
-        long[] clean = new long[1];
-        env.offload()
-                .run(
-                        () -> clean[0] = scan(
-                                published, key -> scopes.of(key.collection()).admits(true), serverHas, found),
-                        failure -> {
-                            published.close();
-                            if (failure == null) {
-                                cleanUpTo = clean[0];
-                                evict(found, serverHas);
-                            } else {
-                                goOn(failure);
-                            }
-                        });
+    /** Returns the commit at which these read rules took effect. */
+    private long recordReadRules(Permissions permissions) {
+        Value rules = permissions.readsEverything()
+                ? Value.TRUE
+                : permissions.toValue().get("read");
+        Value stored = database.localState().get(NAMESPACE, READ_RULES);
+        if (stored == null && permissions.readsEverything()) {
+            return 0;
+        }
+        if (stored instanceof Value.Struct earlier
+                && earlier.get("rules").equals(rules)
+                && earlier.get("since") instanceof Value.Int(long since)) {
+            return since;
+        }
+        boolean isFirstLogin = stored == null && database.sync().peers().all().isEmpty();
+        long since = isFirstLogin ? 0 : head();
+        Value entry = Value.Struct.builder()
+                .put("rules", rules)
+                .put("since", Value.of(since))
+                .build();
+        database.localState().update(new LocalState.Update().put(NAMESPACE, READ_RULES, entry), failure -> {
+            if (failure != null) {
+                log.warn("Cannot record when the read permissions changed: {}", failure.getMessage());
+            }
+        });
+        return since;
     }
 
-    /** Any thread. Finds forbidden documents that a server has; gives the commit up to which there are none, such or others. */
-    private long scan(Published published, Predicate<DocumentKey> isSent, long serverHas, List<DocumentKey> found) {
-        long clean = published.commitId();
-        try (ChangeScan scan = published.changes(null, cleanUpTo, null)) {
-            for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
-                if (!entry.evicted() && !allowed.test(entry.key()) && isThere(published.record(entry.key()))) {
-                    clean = Math.min(clean, entry.commit() - 1);
-                    if (entry.commit() <= serverHas && isSent.test(entry.key())) {
-                        found.add(entry.key());
-                    }
-                    if (StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(found.size())) {
-                        break;
+    private long head() {
+        try (Published published = database.published()) {
+            return published.commitId();
+        }
+    }
+
+    /** What one scan has found. Filled off the loop. */
+    private static final class Findings {
+        /** Each with the commit of its last change. */
+        private final SortedMap<DocumentKey, Long> evictable = new TreeMap<>();
+
+        private final SortedSet<AttachmentId> attachments = new TreeSet<>();
+        private long cleanUpTo;
+    }
+
+    /** The scans under one set of permissions. They are frequent at first, because a server is about to acknowledge, and then back off. */
+    private final class Sweep {
+        private final Permissions permissions;
+        private final long rulesSince;
+        private long delayMs = FIRST_DELAY_MS;
+
+        /** No document that must go has its last change at or before this commit. */
+        private long cleanUpTo;
+
+        Sweep(Permissions permissions, long rulesSince) {
+            this.permissions = permissions;
+            this.rulesSince = rulesSince;
+        }
+
+        void scheduleScan() {
+            env.timers().after(delayMs, this::scan);
+            delayMs = Math.min(delayMs + delayMs / 2, DELAY_MS_MAX);
+        }
+
+        private void scan() {
+            if (current != this) {
+                return;
+            }
+            Predicate<ChangeEntry> isElsewhere = isElsewhere();
+            Published published = database.published();
+            Findings findings = new Findings();
+            env.offload().run(() -> scan(published, isElsewhere, findings), failure -> {
+                published.close();
+                if (failure != null) {
+                    retry(failure);
+                } else if (current == this) {
+                    cleanUpTo = findings.cleanUpTo;
+                    evict(findings);
+                }
+            });
+        }
+
+        /** Returns whether a server, or the peer that a version came from, has all that is here of a document. Safe on any thread. */
+        private Predicate<ChangeEntry> isElsewhere() {
+            long serverHas = database.sync().peers().serverHas();
+            Predicate<DocumentKey> isRefused = database.sync().peers().refusedByServers();
+            SyncScopes scopes = database.sync().access().scopes();
+            return entry -> entry.commit() <= serverHas
+                    && (entry.origin() != null
+                            || (scopes.of(entry.key().collection()).admits(true) && !isRefused.test(entry.key())));
+        }
+
+        /** Runs off the loop. */
+        private void scan(Published published, Predicate<ChangeEntry> isElsewhere, Findings findings) {
+            findings.cleanUpTo = published.commitId();
+            try (ChangeScan scan = published.changes(null, cleanUpTo, null)) {
+                for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
+                    Record record = entry.evicted() || mayStay(entry) ? null : published.record(entry.key());
+                    if (record != null && record.isVisible(false)) {
+                        findings.cleanUpTo = Math.min(findings.cleanUpTo, entry.commit() - 1);
+                        if (isElsewhere.test(entry)) {
+                            findings.evictable.put(entry.key(), entry.commit());
+                            findings.attachments.addAll(References.of(record));
+                        }
+                        if (StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(findings.evictable.size())) {
+                            break;
+                        }
                     }
                 }
             }
         }
-        return clean;
-    }
 
-    /** Of what was deleted only the mark is left, which says nothing. */
-    private static boolean isThere(@Nullable Record record) {
-        return record != null && record.isVisible(false);
-    }
-
-    private void evict(List<DocumentKey> found, long serverHas) {
-        if (found.isEmpty()) {
-            env.timers().after(LOOK_EVERY_MS, this::look);
-            return;
+        private boolean mayStay(ChangeEntry entry) {
+            DocumentKey key = entry.key();
+            return permissions.mayRead(key.collection(), key.id())
+                    || (entry.origin() == null
+                            && entry.commit() > rulesSince
+                            && permissions.mayWrite(key.collection(), key.id()));
         }
-        database.writer().submit(head -> evict(head, found, serverHas), decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)) {
-                goOn(cause);
-            } else {
-                log.info("Evicted {} documents that this device is no longer permitted to hold", found.size());
-                look();
+
+        private void evict(Findings findings) {
+            if (findings.evictable.isEmpty()) {
+                scheduleScan();
+                return;
             }
-        });
+            database.writer().submit(head -> evictUnchanged(head, findings.evictable), decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    retry(cause);
+                } else {
+                    log.info(
+                            "Evicted {} documents that this device is no longer permitted to hold",
+                            findings.evictable.size());
+                    scan();
+                }
+            });
+        }
+
+        private void retry(Throwable failure) {
+            log.warn(
+                    "Evicting documents that this device is no longer permitted to hold failed and will be retried: {}",
+                    failure.getMessage());
+            scheduleScan();
+        }
     }
 
-    /** Holder of the write lock. */
-    private Proposal evict(Head head, List<DocumentKey> found, long serverHas) {
+    /** Runs under the write lock. */
+    private static Proposal evictUnchanged(Head head, SortedMap<DocumentKey, Long> commits) {
         Transaction transaction = head.transaction(WriteSettings.STANDARD);
-        for (DocumentKey key : found) {
+        commits.forEach((key, commit) -> {
             Record record = head.record(key);
-            if (record != null && record.commit() <= serverHas) {
+            if (record != null && record.commit() == commit) {
                 transaction.evict(key.collection(), key.id());
             }
-        }
+        });
         return transaction.seal();
-    }
-
-    private void goOn(Throwable failure) {
-        log.warn(
-                "Evicting documents that this device is no longer permitted to hold failed and will be retried: {}",
-                failure.getMessage());
-        env.timers().after(LOOK_EVERY_MS, this::look);
     }
 }

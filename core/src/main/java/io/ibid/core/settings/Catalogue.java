@@ -106,7 +106,7 @@ public final class Catalogue {
     public static final Parameter<Boolean> ENABLE_ATTACHMENT_PERMISSION_CHECKS =
             flag("enable_attachment_permission_checks", false, AT_ONCE);
     public static final Parameter<Boolean> PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED =
-            flag("peer_certificate_revocation_check_enabled", true, NONE);
+            flag("peer_certificate_revocation_check_enabled", true, AT_ONCE);
     public static final Parameter<Long> SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS =
             whole("small_peer_info_publish_interval_secs", 1, 300, AT_ONCE);
     public static final Parameter<Boolean> ENABLE_REMOTE_QUERY = flag("enable_remote_query", true, AT_ONCE);

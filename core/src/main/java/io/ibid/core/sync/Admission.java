@@ -1,17 +1,23 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.sync.peer.PeerRegistry;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides after the remote peer's HELLO whether a session may continue. It rejects connections to this peer itself, peers that recently
+ * Decides after the remote peer's HELLO whether a session may continue. It rejects connections to this peer itself, revoked logins, peers that recently
  * broke the protocol, and duplicate connections. Loop only.
  */
 final class Admission {
@@ -23,11 +29,26 @@ final class Admission {
     private final Clock clock;
     private final StoreIdRenewal storeIdRenewal;
     private final ViolationBackoff violations = new ViolationBackoff();
+    private final PeerRegistry peers;
+    private Function<Grant, @Nullable Revocation> revocations = grant -> null;
 
-    Admission(PeerKey self, Clock clock, StoreIdRenewal storeIdRenewal) {
+    Admission(PeerKey self, Clock clock, StoreIdRenewal storeIdRenewal, PeerRegistry peers) {
+        this.peers = peers;
         this.self = self;
         this.clock = clock;
         this.storeIdRenewal = storeIdRenewal;
+    }
+
+    void setRevocations(Function<Grant, @Nullable Revocation> revocations) {
+        this.revocations = revocations;
+    }
+
+    /** Fails the session if the revocation is not null. */
+    static void rejectIfRevoked(Session session, @Nullable Revocation revocation) {
+        if (revocation != null) {
+            String reason = revocation.reason().isEmpty() ? "" : " (" + revocation.reason() + ")";
+            session.fail(FaultCode.AUTH, "the login was revoked" + reason + "; log in again");
+        }
     }
 
     /** Rejects the peer's sessions for a while, because it broke the protocol. */
@@ -36,9 +57,15 @@ final class Admission {
     }
 
     /** Fails the new session, or an older one with the same peer, if it must not continue. */
-    void check(Session session, PeerKey peer, byte[] remoteNonce, List<Session> all) {
+    void check(Session session, RemotePeer remote, byte[] remoteNonce, List<Session> all) {
+        PeerKey peer = remote.peerKey();
         if (peer.equals(self)) {
             rejectOwnKey(session, remoteNonce, all);
+            return;
+        }
+        rejectIfRevoked(session, revocations.apply(remote.grant()));
+        rejectIfStoreIsTaken(session, remote);
+        if (session.isEnded()) {
             return;
         }
         long penaltyMs = violations.remainingMs(peer, clock.monotonicMs());
@@ -53,6 +80,16 @@ final class Admission {
             if (other != session && !other.isEnded() && other.isWith(peer)) {
                 resolveDuplicate(session, other, peer);
             }
+        }
+    }
+
+    /** Resume tokens are kept by store id. A peer that took another's id could move that token past changes that it may not write. */
+    private void rejectIfStoreIsTaken(Session session, RemotePeer remote) {
+        if (!remote.grant().permissions().writesEverything()
+                && peers.all().stream()
+                        .anyMatch(known -> known.storeId().equals(remote.storeId())
+                                && !known.key().equals(remote.peerKey()))) {
+            session.fail(FaultCode.DENIED, "store id " + remote.storeId() + " belongs to another peer");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -53,7 +56,8 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
         this.receivers = receivers;
-        this.admission = new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal());
+        this.admission =
+                new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal(), host.peers());
     }
 
     void addSideChannel(SideChannel channel) {
@@ -81,6 +85,19 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     void setRetryIntervalMs(long intervalMs) {
         retryIntervalMs = intervalMs;
+    }
+
+    void setRevocations(Function<Grant, @Nullable Revocation> revocations) {
+        admission.setRevocations(revocations);
+    }
+
+    void endRevoked(Function<Grant, @Nullable Revocation> revocations) {
+        for (Session session : all()) {
+            RemotePeer remote = session.remote();
+            if (remote != null) {
+                Admission.rejectIfRevoked(session, revocations.apply(remote.grant()));
+            }
+        }
     }
 
     // ---- starting and stopping
@@ -149,7 +166,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     @Override
     public void onHello(Session session, RemotePeer remote, byte[] remoteNonce) {
-        admission.check(session, remote.peerKey(), remoteNonce, all());
+        admission.check(session, remote, remoteNonce, all());
         if (session.isEnded()) {
             return;
         }

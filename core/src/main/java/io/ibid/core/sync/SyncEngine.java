@@ -1,10 +1,15 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
@@ -18,7 +23,6 @@ import io.ibid.core.sync.peer.MisdatedDocuments;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.PeerRegistry;
 import io.ibid.core.sync.peer.RoutingFields;
-import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TokenCache;
 import io.ibid.core.sync.peer.TombstoneTtl;
@@ -35,24 +39,34 @@ import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The entry point of sync for one database. It assembles the parts and forwards the database's commits and settings to them; the parts
  * make the decisions. Loop only, except where a method says otherwise.
  */
 public final class SyncEngine {
+    private static final Logger log = Logs.of(SyncEngine.class);
+
     private final SyncHost host;
     private final ReceiverRegistry receivers;
     private final SessionRegistry sessions;
     private final SyncStatus status;
 
+    /** The subscribed collections of which this peer's login may read nothing. Each was logged once. */
+    private Set<String> unreadable = Collections.emptySet();
+
     /**
      * @param published opens a snapshot of the newest durable state, which the caller closes
      * @param writer the queue for the write lock
-     * @param access the permissions of remote peers
      * @param statements the options with which subscriptions are parsed
      */
     public SyncEngine(
@@ -60,7 +74,6 @@ public final class SyncEngine {
             Env env,
             Supplier<Published> published,
             Writer writer,
-            Access access,
             Supplier<StatementOptions> statements,
             Ablation ablation) {
         TokenCache tokens = new TokenCache();
@@ -77,7 +90,7 @@ public final class SyncEngine {
                     ablation,
                     published,
                     () -> intercepted(writer),
-                    new ScopedAccess(access, config.peerKey(), config.isServer()),
+                    new Access(config.peerKey(), config.isServer()),
                     new Subscriptions(routing, env.timers(), this::onSubscriptionsChanged),
                     routing,
                     new TombstoneTtl(config.isServer(), config.tombstoneTtlHours()),
@@ -149,6 +162,44 @@ public final class SyncEngine {
         }
     }
 
+    /** Applies this peer's own login. Sessions restart if it changes what they accept or announce. */
+    public void setLogin(Login login) {
+        Login before = host.access().login();
+        host.access().setLogin(login);
+        if (!login.grant().permissions().equals(before.grant().permissions())
+                || !login.authorities().equals(before.authorities())) {
+            sessions.all()
+                    .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
+            warnOfUnreadableSubscriptions();
+        }
+    }
+
+    private void warnOfUnreadableSubscriptions() {
+        Set<String> before = unreadable;
+        unreadable = new TreeSet<>();
+        for (SubscriptionQuery query : host.subscriptions().queries()) {
+            String collection = query.collection();
+            if (!query.isSystem()
+                    && !host.access().mayReceiveSome(collection)
+                    && unreadable.add(collection)
+                    && !before.contains(collection)) {
+                log.warn(
+                        "The subscription to collection {} matches nothing: this peer's login may not read it",
+                        collection);
+            }
+        }
+    }
+
+    /** Sets where new sessions look up whether the remote peer's grant is revoked. */
+    public void setRevocations(Function<Grant, @Nullable Revocation> revocations) {
+        sessions.setRevocations(revocations);
+    }
+
+    /** Ends the sessions for whose grant the function returns a revocation. */
+    public void endRevoked(Function<Grant, @Nullable Revocation> revocations) {
+        sessions.endRevoked(revocations);
+    }
+
     /** Sets whether later initial syncs become visible progressively. */
     public void setInitialSync(InitialSync mode) {
         receivers.setInitialSync(mode);
@@ -169,6 +220,7 @@ public final class SyncEngine {
         if (!host.subscriptions().queries().isEmpty()) {
             host.deliveries().expectRemotePeer();
         }
+        warnOfUnreadableSubscriptions();
         sessions.all().forEach(Session::onSubscriptionsChanged);
         status.scheduleRefresh();
     }
@@ -215,6 +267,10 @@ public final class SyncEngine {
 
     public Subscriptions subscriptions() {
         return host.subscriptions();
+    }
+
+    public Access access() {
+        return host.access();
     }
 
     public PeerRegistry peers() {

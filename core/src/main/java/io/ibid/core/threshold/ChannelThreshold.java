@@ -2,6 +2,13 @@ package io.ibid.core.threshold;
 
 /** Thresholds of the channels beside sync: attachments, presence and remote queries. */
 public enum ChannelThreshold implements Threshold {
+    // ---- revocations
+
+    /** The encodings of all revocations of a database: about 14,000 with a short filter. */
+    REVOCATION_LIST_BYTES(Range.limit(2 << 20)),
+    /** Bytes queued on a link from which no further revocation is sent until the link has drained. */
+    REVOCATION_LINK_QUEUE_BYTES(Range.tunable(64 << 10, 1, 200)),
+
     // ---- stored attachments
 
     /** The size of one attachment; at this size a fetch holds less than 40 MiB in memory. */

@@ -2,6 +2,7 @@ package io.ibid.core.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
@@ -46,6 +47,16 @@ class RemoteQueriesTest {
     }
 
     private record End(PeerKey peerKey, boolean isServer, boolean isDialler, Deque<byte[]> out) implements ChannelLink {
+        @Override
+        public Grant grant() {
+            return Grant.unrestricted(isServer);
+        }
+
+        @Override
+        public boolean usesLogins() {
+            return false;
+        }
+
         @Override
         public void send(byte[] frame) {
             out.add(frame);

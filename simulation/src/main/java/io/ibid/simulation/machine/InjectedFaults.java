@@ -1,5 +1,6 @@
 package io.ibid.simulation.machine;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
@@ -15,24 +16,20 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.peer.Access;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +56,15 @@ final class InjectedFaults implements Interceptor {
     }
 
     /** NOPERM and NOWRITE: remote peers may read, or write, every document. */
-    static Access weaken(Access rules, Ablation ablation) {
-        return ablation.has(Switch.NOPERM) || ablation.has(Switch.NOWRITE) ? new Permissive(rules, ablation) : rules;
+    static Permissions weaken(Permissions permissions, Ablation ablation) {
+        if (!ablation.has(Switch.NOPERM) && !ablation.has(Switch.NOWRITE)) {
+            return permissions;
+        }
+        Value.Struct all = Permissions.ALL.toValue();
+        return Permissions.parse(Value.Struct.builder()
+                .put("read", (ablation.has(Switch.NOPERM) ? all : permissions.toValue()).get("read"))
+                .put("write", (ablation.has(Switch.NOWRITE) ? all : permissions.toValue()).get("write"))
+                .build());
     }
 
     // ---- messages
@@ -234,40 +238,6 @@ final class InjectedFaults implements Interceptor {
                 @Override
                 public void close() {}
             };
-        }
-    }
-
-    // ---- permissions
-
-    private record Permissive(Access rules, Ablation ablation) implements Access {
-        @Override
-        public boolean mayRead(RemotePeer remote, DocumentKey key) {
-            return ablation.has(Switch.NOPERM) || rules.mayRead(remote, key);
-        }
-
-        @Override
-        public boolean mayWrite(RemotePeer remote, DocumentKey key) {
-            return ablation.has(Switch.NOWRITE) || rules.mayWrite(remote, key);
-        }
-
-        @Override
-        public boolean isInScope(RemotePeer remote, String collection) {
-            return rules.isInScope(remote, collection);
-        }
-
-        @Override
-        public SortedSet<String> scopedCollections() {
-            return rules.scopedCollections();
-        }
-
-        @Override
-        public SortedMap<String, Long> readRules(RemotePeer remote) {
-            return rules.readRules(remote);
-        }
-
-        @Override
-        public @Nullable Predicate<DocumentKey> own() {
-            return rules.own();
         }
     }
 }

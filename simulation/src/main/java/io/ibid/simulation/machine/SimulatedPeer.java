@@ -1,5 +1,8 @@
 package io.ibid.simulation.machine;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Clock;
@@ -21,7 +24,6 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.network.SimulatedNetwork;
@@ -57,7 +59,8 @@ public final class SimulatedPeer {
     private long skewMs;
     private int place;
     private boolean isRestored;
-    private Access access = Access.ALL;
+    private Permissions withoutLogin = Permissions.ALL;
+    private @Nullable Grant grant;
     private PowerCutStorage disk;
     private final SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
@@ -165,9 +168,28 @@ public final class SimulatedPeer {
         place += isNoticed ? 1 : 0;
     }
 
-    /** What others may read and write here, from the next start on. */
-    public void guard(Access rules) {
-        access = rules;
+    /** What remote peers without a login may read and write here, from their next session on. */
+    public void guard(Permissions permissions) {
+        withoutLogin = permissions;
+    }
+
+    /** Logs in, at once if the process runs, and keeps the login across restarts. */
+    public void logIn(Grant next) {
+        grant = next;
+        if (process != null) {
+            process.applyLogin();
+        }
+    }
+
+    /** The grant with the permissions that the ablation leaves of these. */
+    private Grant weakened(Grant given, Permissions permissions) {
+        return new Grant(
+                given.userId(),
+                InjectedFaults.weaken(permissions, ablation),
+                given.metadata(),
+                given.isServer(),
+                given.issuedAtMs(),
+                given.expiresAtMs());
     }
 
     /** Whether the disk is another one than before, once. */
@@ -242,11 +264,31 @@ public final class SimulatedPeer {
                             new StoreIdentity(databaseId, key, residence()),
                             ablation,
                             new Parameters(isServer, parameters),
-                            config,
-                            InjectedFaults.weaken(access, ablation)));
+                            config));
+            applyLogin();
             if (!ablation.switches().isEmpty()) {
                 database.sync().intercept(new InjectedFaults(ablation, this, database.writer()));
             }
+        }
+
+        private void applyLogin() {
+            if (grant != null) {
+                database.setLogin(new Login(weakened(grant, grant.permissions()), List.of(SimulatedAuthority.KEY)));
+            }
+        }
+
+        @Override
+        public byte[] credential() {
+            return grant == null ? new byte[0] : grant.encode();
+        }
+
+        @Override
+        public Grant authenticate(boolean claimsServer, byte[] credential) {
+            if (credential.length == 0) {
+                return weakened(Grant.unrestricted(claimsServer), withoutLogin);
+            }
+            Grant shown = Grant.decode(credential);
+            return weakened(shown, shown.permissions());
         }
 
         /** Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to hold. */

@@ -61,6 +61,16 @@ public final class SimulatedNetwork {
         boolean isUp();
 
         Link.Handler accepted(Link link);
+
+        /** What it shows in HELLO; empty for no login. */
+        default byte[] credential() {
+            return new byte[0];
+        }
+
+        /** The grant of a remote peer that shows this credential. */
+        default Grant authenticate(boolean claimsServer, byte[] credential) {
+            return Grant.unrestricted(claimsServer);
+        }
     }
 
     /** @param bytesPerSecond what one direction of a connection carries; frames queue for it */
@@ -318,7 +328,12 @@ public final class SimulatedNetwork {
 
         @Override
         public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-            return Grant.unrestricted(claimsServer).encode();
+            return process.authenticate(claimsServer, credential).encode();
+        }
+
+        @Override
+        public byte[] credential() {
+            return process.credential();
         }
 
         @Override

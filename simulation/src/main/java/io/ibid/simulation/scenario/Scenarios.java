@@ -307,7 +307,7 @@ public final class Scenarios {
         stage.run(2_000);
         stage.requireUnseen(1, "x");
         stage.stop(0, 1);
-        stage.allow();
+        stage.allow(1);
         stage.start(0, 1);
         stage.await(() -> stage.shows(1, "x"));
         stage.requireSeen(1, "x", 0);

@@ -1,7 +1,8 @@
 package io.ibid.simulation.scenario;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
-import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -15,11 +16,11 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.oracle.Oracle;
@@ -113,15 +114,13 @@ public final class Stage {
     /** From its next start on the peer lets nobody read the document, and takes nobody's changes of it. */
     void lock(int number, String id) {
         oracle.claims().locked(key(id));
-        SimulatedPeer peer = cluster.peers().get(number);
-        peer.guard(new Forbidden(key(id), null, peer.peerKey()));
+        cluster.peers().get(number).guard(SimulatedAuthority.allBut(key(id)));
     }
 
-    /** From everybody's next start on the peer may not have the document. */
+    /** The peer logs in with permissions to write the document, but not to read it. */
     void forbid(int number, String id) {
         oracle.claims().locked(key(id));
-        PeerKey reader = cluster.peers().get(number).peerKey();
-        cluster.peers().forEach(peer -> peer.guard(new Forbidden(key(id), reader, peer.peerKey())));
+        logIn(number, SimulatedAuthority.permit(COLLECTION, SimulatedAuthority.isNot(key(id)), "true"));
     }
 
     /** From their next start on, peers ignore purge records, like those of the first release. Only tombstones then keep a document deleted. */
@@ -129,9 +128,16 @@ public final class Stage {
         cluster.peers().forEach(peer -> peer.stalePeerPolicy = "RESURRECT");
     }
 
-    /** From everybody's next start on all may have everything. */
-    void allow() {
-        cluster.peers().forEach(peer -> peer.guard(Access.ALL));
+    /** The peer logs in with all permissions. */
+    void allow(int number) {
+        logIn(number, Permissions.ALL);
+    }
+
+    private void logIn(int number, Permissions permissions) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "login", permissions);
+        cluster.peers()
+                .get(number)
+                .logIn(new Grant("user" + number, permissions, Value.Struct.EMPTY, false, 1, Grant.NEVER));
     }
 
     void requireUnseen(int number, String id) {

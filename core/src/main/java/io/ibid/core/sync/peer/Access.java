@@ -1,73 +1,115 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.auth.Login;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
-import java.util.Collections;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.TreeMap;
 
 /**
- * What a remote peer may read and write. It is consulted for every document before the document is sent or accepted, and decides by collection
- * and id alone. Apart from the sync scopes of {@link ScopedAccess}, production has only one rule, {@link #ALL}.
+ * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count: this peer's sync scopes,
+ * which limit only what it sends and may change at any time; the remote peer's grant, which is constant within a session; and this peer's
+ * own login.
+ *
+ * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from there only back to that
+ * device. Only that device and servers may write it.
+ *
+ * <p>The questions about a document are safe on any thread; the rest is loop only.
  */
-public interface Access {
+public final class Access {
+    /** An argument that {@code DatabaseOptions} still passes, and that has no effect. */
+    public static final boolean ALL = true;
 
-    /** Every peer may read and write everything. */
-    Access ALL = new Access() {
-        @Override
-        public boolean isInScope(RemotePeer remote, String collection) {
-            return true;
+    private final PeerKey self;
+    private final boolean isServer;
+    private SyncScopes scopes = new SyncScopes(new TreeMap<>());
+    private volatile Login login = Login.NONE;
+
+    /** @param isServer whether this peer is a server */
+    public Access(PeerKey self, boolean isServer) {
+        this.self = self;
+        this.isServer = isServer;
+    }
+
+    public SyncScopes scopes() {
+        return scopes;
+    }
+
+    public void restrictTo(SyncScopes next) {
+        scopes = next;
+    }
+
+    public Login login() {
+        return login;
+    }
+
+    public void setLogin(Login next) {
+        login = next;
+    }
+
+    /** Whether this peer sends the collection to this kind of peer at all. */
+    public boolean isInScope(RemotePeer remote, String collection) {
+        return isPeerInfo(collection)
+                ? isServer || remote.isServer()
+                : scopes.of(collection).admits(remote.isServer());
+    }
+
+    /** Whether the remote peer may receive the document, or learn its id. */
+    public boolean mayRead(RemotePeer remote, DocumentKey key) {
+        if (isPeerInfo(key.collection())) {
+            return isServer ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
         }
-
-        @Override
-        public SortedSet<String> scopedCollections() {
-            return Collections.emptySortedSet();
-        }
-
-        @Override
-        public boolean mayRead(RemotePeer remote, DocumentKey key) {
-            return true;
-        }
-
-        @Override
-        public boolean mayReadAll(RemotePeer remote, String collection) {
-            return true;
-        }
-
-        @Override
-        public boolean mayWrite(RemotePeer remote, DocumentKey key) {
-            return true;
-        }
-    };
-
-    /** Whether this device sends the collection to this kind of peer at all. */
-    boolean isInScope(RemotePeer remote, String collection);
-
-    /** The collections that are out of scope for some peers. */
-    SortedSet<String> scopedCollections();
-
-    /** Whether the remote peer may receive the document. */
-    boolean mayRead(RemotePeer remote, DocumentKey key);
+        return remote.grant().permissions().mayRead(key.collection(), key.id());
+    }
 
     /** Whether {@link #mayRead} is true for every document of the collection. */
-    default boolean mayReadAll(RemotePeer remote, String collection) {
-        return false;
+    public boolean mayReadAll(RemotePeer remote, String collection) {
+        return isPeerInfo(collection)
+                ? isServer && remote.isServer()
+                : remote.grant().permissions().mayReadAll(collection);
+    }
+
+    /** The {@link Rules#tag} of the remote peer's read rules for the collection. */
+    public long readTag(RemotePeer remote, String collection) {
+        return isPeerInfo(collection) ? 0 : remote.grant().permissions().read().tag(collection);
+    }
+
+    /** Whether the remote peer may change the document. */
+    public boolean mayWrite(RemotePeer remote, DocumentKey key) {
+        return isPeerInfo(key.collection())
+                ? ownsPeerInfo(remote, key)
+                : remote.grant().permissions().mayWrite(key.collection(), key.id());
     }
 
     /**
-     * For each collection that the remote peer may read only in part, a tag above 1 that identifies its permissions. If a tag differs from the
-     * previous session's, the peers reconcile the collection. Tags are constant within a session: a peer with new permissions reconnects.
+     * Whether the remote peer may see a hash of the document's id, and its version vector. A peer that may only write the document needs
+     * these to send no more than we lack.
      */
-    default SortedMap<String, Long> readRules(RemotePeer remote) {
-        return Collections.emptySortedMap();
+    public boolean mayCompare(RemotePeer remote, DocumentKey key) {
+        return mayRead(remote, key) || mayWrite(remote, key);
     }
 
-    /** Whether the remote peer's changes to the document are accepted. */
-    boolean mayWrite(RemotePeer remote, DocumentKey key);
+    /** Whether this peer's own login allows it to receive the document. */
+    public boolean mayReceive(DocumentKey key) {
+        return isPeerInfo(key.collection()) || login.grant().permissions().mayRead(key.collection(), key.id());
+    }
 
-    /** The documents that this device itself may hold; null for all. It evicts the others once a server has them. */
-    default @Nullable Predicate<DocumentKey> own() {
-        return null;
+    /** False if this peer's own login allows it to receive no document of the collection. */
+    public boolean mayReceiveSome(String collection) {
+        return isPeerInfo(collection) || login.grant().permissions().mayReadSome(collection);
+    }
+
+    private static boolean ownsPeerInfo(RemotePeer remote, DocumentKey key) {
+        return remote.isServer() || isAbout(remote.peerKey(), key);
+    }
+
+    private static boolean isPeerInfo(String collection) {
+        return collection.equals(DocumentKey.SMALL_PEER_INFO);
+    }
+
+    private static boolean isAbout(PeerKey device, DocumentKey key) {
+        return key.id().equals(DocumentId.of(Value.of(device.toString())));
     }
 }

@@ -49,6 +49,11 @@ public record RemotePeer(PeerKey peerKey, StoreId storeId, Grant grant, long tom
         return has(Message.Hello.RESURRECTS);
     }
 
+    /** Whether it exchanges revocations, and vouches for references to attachments. */
+    public boolean usesLogins() {
+        return has(Message.Hello.LOGINS);
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

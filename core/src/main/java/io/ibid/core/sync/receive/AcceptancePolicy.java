@@ -52,7 +52,7 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean admits(DocumentKey key) {
-        return access.mayWrite(remote, key);
+        return access.mayWrite(remote, key) && access.mayReceive(key);
     }
 
     @Override

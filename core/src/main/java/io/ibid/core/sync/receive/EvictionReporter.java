@@ -50,11 +50,11 @@ final class EvictionReporter {
         return evicted;
     }
 
-    /** Omits the documents that the remote peer may neither read nor write, since it must not learn their ids. */
+    /** Omits the documents that the remote peer may not read, since it must not learn their ids. */
     List<DocumentKey> revealable(List<DocumentKey> documents) {
         Access access = context.host().access();
         return documents.stream()
-                .filter(key -> access.mayRead(context.remote(), key) || access.mayWrite(context.remote(), key))
+                .filter(key -> access.mayRead(context.remote(), key))
                 .toList();
     }
 

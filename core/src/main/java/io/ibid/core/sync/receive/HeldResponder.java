@@ -4,6 +4,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.RecordScan;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +109,8 @@ final class HeldResponder {
         Message.Held open = Objects.requireNonNull(request);
         String collection = open.collection();
         Published snapshot = context.host().published();
-        HeldDocuments held = new HeldDocuments(collection, queries.on(collection), snapshot, staged, key.hash());
+        HeldDocuments held = new HeldDocuments(
+                collection, queries.on(collection), context::mayCompare, snapshot, staged, key.hash());
         context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
             boolean needsList = response instanceof HeldStep.ListRequest;
             phase = phase.transitionTo(needsList ? Phase.AWAITING_LIST : Phase.IDLE, this);
@@ -128,6 +131,7 @@ final class HeldResponder {
     private record HeldDocuments(
             String collection,
             List<SubscriptionQuery> queries,
+            Predicate<DocumentKey> mayName,
             Published snapshot,
             List<Segment> staged,
             ItemHash hash) {
@@ -171,7 +175,9 @@ final class HeldResponder {
             if (!queries.isEmpty()) {
                 try (RecordScan scan = snapshot.records(collection)) {
                     for (Record record = scan.next(); record != null; record = scan.next()) {
-                        if (isSelected(record) && !visitor.test(hash.hash(record.key()))) {
+                        if (isSelected(record)
+                                && mayName.test(record.key())
+                                && !visitor.test(hash.hash(record.key()))) {
                             return;
                         }
                     }

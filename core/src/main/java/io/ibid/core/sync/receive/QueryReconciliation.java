@@ -136,7 +136,8 @@ final class QueryReconciliation {
         long commit = snapshot.commitId();
         key.onScanStarted(selection, commit);
         Supplier<Inventory> scan = () -> new Inventory(
-                selection.items(snapshot, key.hash(), any -> true), candidates != null && candidates.exist(snapshot));
+                selection.items(snapshot, key.hash(), context::mayCompare),
+                candidates != null && candidates.exist(snapshot));
         context.offload(scan, task -> {
             key.onScanEnded(
                     selection,
@@ -263,7 +264,10 @@ final class QueryReconciliation {
 
     private SortedMap<Long, VersionVector> withOwnVersions(SortedMap<Long, VersionVector> wanted, Published snapshot) {
         selection.forEach(
-                snapshot, key.hash(), (record, hash) -> wanted.computeIfPresent(hash, (same, none) -> record.vv()));
+                snapshot,
+                key.hash(),
+                (record, hash) -> wanted.computeIfPresent(
+                        hash, (same, none) -> context.mayCompare(record.key()) ? record.vv() : none));
         return wanted;
     }
 

@@ -3,6 +3,7 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -28,6 +29,11 @@ record ReceiveContext(
     /** The queries to which we subscribe at this remote peer now. */
     List<SubscriptionQuery> wanted() {
         return host.subscriptions().queriesFor(remote);
+    }
+
+    /** Any thread. Whether fingerprints and filters for the remote peer may include the document. */
+    boolean mayCompare(DocumentKey key) {
+        return host.access().mayCompare(remote, key);
     }
 
     /** Our newest published commit. */

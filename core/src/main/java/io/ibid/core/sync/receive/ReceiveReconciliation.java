@@ -191,7 +191,10 @@ final class ReceiveReconciliation {
         copiesLeft = new TreeMap<>(copiesLeft);
         Long fromHash = copiesLeft.remove(collection);
         return new UnselectedCopies(
-                collection, queries.on(collection), fromHash == null ? UnselectedCopies.FIRST_HASH : fromHash);
+                collection,
+                queries.on(collection),
+                context::mayCompare,
+                fromHash == null ? UnselectedCopies.FIRST_HASH : fromHash);
     }
 
     /** @param unnamed the unselected copies that the reconciliation had no room for; null for none */

@@ -4,12 +4,14 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.RecordScan;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.shared.Selection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * version or a tombstone. Immutable; the scans must not run on the loop.
  *
  * @param queries all of our queries on the collection
+ * @param mayName the documents that the sender may learn of
  * @param fromHash where an earlier round of this session had to stop, or {@link #FIRST_HASH}
  */
-record UnselectedCopies(String collection, List<SubscriptionQuery> queries, long fromHash) {
+record UnselectedCopies(
+        String collection, List<SubscriptionQuery> queries, Predicate<DocumentKey> mayName, long fromHash) {
     static final long FIRST_HASH = Long.MIN_VALUE;
 
     /**
@@ -48,7 +52,9 @@ record UnselectedCopies(String collection, List<SubscriptionQuery> queries, long
         }
         return new Page(
                 vectors,
-                leastOmitted == Long.MAX_VALUE ? null : new UnselectedCopies(collection, queries, leastOmitted));
+                leastOmitted == Long.MAX_VALUE
+                        ? null
+                        : new UnselectedCopies(collection, queries, mayName, leastOmitted));
     }
 
     boolean exist(Published snapshot) {
@@ -63,6 +69,8 @@ record UnselectedCopies(String collection, List<SubscriptionQuery> queries, long
     }
 
     private boolean isUnselected(Record record) {
-        return !record.isTombstone() && queries.stream().noneMatch(query -> Selection.selects(query, record));
+        return !record.isTombstone()
+                && mayName.test(record.key())
+                && queries.stream().noneMatch(query -> Selection.selects(query, record));
     }
 }

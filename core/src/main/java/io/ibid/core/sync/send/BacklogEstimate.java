@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,18 @@ public record BacklogEstimate(long documents, long bytes) {
      */
     public static BacklogEstimate beyond(
             Published snapshot, Position position, @Nullable StoreId remote, SyncThreshold limit) {
+        return sample(snapshot, position, remote, limit, any -> true).estimate;
+    }
+
+    /** @param scanned how many documents were seen, those that the estimate leaves out included */
+    private record Sample(BacklogEstimate estimate, long scanned) {}
+
+    private static Sample sample(
+            Published snapshot,
+            Position position,
+            @Nullable StoreId remote,
+            SyncThreshold limit,
+            Predicate<DocumentKey> counts) {
         SortedMap<String, Sampler> byCollection = new TreeMap<>();
         long documents = 0;
         try (ChangeScan scan = snapshot.changes(position.collections(), position.commit(), position.document())) {
@@ -72,35 +85,45 @@ public record BacklogEstimate(long documents, long bytes) {
                     entriesLeft--) {
                 if (!entry.evicted() && (remote == null || !remote.equals(entry.origin()))) {
                     documents++;
-                    byCollection
-                            .computeIfAbsent(entry.key().collection(), name -> new Sampler())
-                            .add(snapshot, entry.key());
+                    if (counts.test(entry.key())) {
+                        byCollection
+                                .computeIfAbsent(entry.key().collection(), name -> new Sampler())
+                                .add(snapshot, entry.key());
+                    }
                 }
                 entry = scan.next();
             }
         }
-        return new BacklogEstimate(
-                documents,
-                byCollection.values().stream().mapToLong(Sampler::bytes).sum());
+        return new Sample(
+                new BacklogEstimate(
+                        byCollection.values().stream()
+                                .mapToLong(sampler -> sampler.documents)
+                                .sum(),
+                        byCollection.values().stream().mapToLong(Sampler::bytes).sum()),
+                documents);
     }
 
     /**
      * A quick estimate for RESUME_OK. From commit 0 it covers all documents of the collections, because the remote peer decides by that
-     * number whether a reconciliation is worthwhile.
+     * number whether a reconciliation is worthwhile. Documents that the remote peer may not read do not count.
      */
-    static BacklogEstimate forResumeOk(Published snapshot, Position position, StoreId remote) {
-        BacklogEstimate counted =
-                beyond(snapshot, position, position.commit() == 0 ? null : remote, SyncThreshold.ESTIMATE_DOCUMENTS);
-        if (counted.documents < SyncThreshold.ESTIMATE_DOCUMENTS.value() || position.commit() > 0) {
+    static BacklogEstimate forResumeOk(
+            Published snapshot, Position position, StoreId remote, Predicate<DocumentKey> mayRead) {
+        Sample sample = sample(
+                snapshot, position, position.commit() == 0 ? null : remote, SyncThreshold.ESTIMATE_DOCUMENTS, mayRead);
+        BacklogEstimate counted = sample.estimate;
+        if (sample.scanned < SyncThreshold.ESTIMATE_DOCUMENTS.value() || position.commit() > 0) {
             return counted;
         }
         long documents = 0;
         for (String collection : position.collections() == null ? userCollections(snapshot) : position.collections()) {
             documents += snapshot.source(ReadSettings.SHOWN).count(collection);
         }
-        return documents <= counted.documents
+        return documents <= sample.scanned
                 ? counted
-                : new BacklogEstimate(documents, Math.round((double) counted.bytes / counted.documents * documents));
+                : new BacklogEstimate(
+                        counted.documents * documents / sample.scanned,
+                        Math.round((double) counted.bytes / sample.scanned * documents));
     }
 
     private static List<String> userCollections(Published snapshot) {

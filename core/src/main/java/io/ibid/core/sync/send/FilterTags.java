@@ -1,9 +1,13 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.auth.Rules;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,6 +32,9 @@ final class FilterTags {
     private final Access access;
     private final RemotePeer remote;
 
+    /** The tags of the read rules for the collections that the remote peer has named, except those that it may read whole. */
+    private final SortedMap<String, Long> readRules = new TreeMap<>();
+
     /** The tags as the remote peer knows them. */
     private SortedMap<String, Long> announced = Message.NO_TAGS;
 
@@ -38,6 +45,25 @@ final class FilterTags {
         this.access = access;
         this.remote = remote;
         this.applied = current();
+    }
+
+    /**
+     * Adds the read rules of a collection to the filter. Permissions deny every collection that they do not list, so only the collections
+     * that the remote peer names can have tags.
+     *
+     * @return whether the collection is new, and the remote peer may read nothing of it
+     */
+    boolean include(String collection) {
+        long tag = access.readTag(remote, collection);
+        if (tag == UNRESTRICTED || readRules.put(collection, tag) != null) {
+            return false;
+        }
+        long max = 2 * SyncThreshold.SUBSCRIPTIONS.range().production();
+        if (readRules.size() > max) {
+            throw new ProtocolException(
+                    FaultCode.LIMIT, "the session names more than " + max + " restricted collections");
+        }
+        return tag == Rules.TAG_NONE;
     }
 
     /** Accepts the tags of a valid resume token. */
@@ -71,6 +97,7 @@ final class FilterTags {
 
     /** The collections whose read rules differ from those that the earlier tags stand for. */
     SortedSet<String> withOtherReadRules(SortedMap<String, Long> earlier) {
+        earlier.keySet().forEach(this::include);
         SortedMap<String, Long> now = current();
         SortedSet<String> collections = differing(earlier, now);
         collections.removeAll(outOfScope(now));
@@ -89,8 +116,8 @@ final class FilterTags {
     }
 
     private SortedMap<String, Long> current() {
-        SortedMap<String, Long> tags = new TreeMap<>(access.readRules(remote));
-        for (String collection : access.scopedCollections()) {
+        SortedMap<String, Long> tags = new TreeMap<>(readRules);
+        for (String collection : access.scopes().byCollection().keySet()) {
             if (!access.isInScope(remote, collection)) {
                 tags.put(collection, OUT_OF_SCOPE);
             }

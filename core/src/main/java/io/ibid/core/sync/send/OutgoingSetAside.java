@@ -92,10 +92,10 @@ final class OutgoingSetAside {
         return isFindingUnlisted;
     }
 
-    /** Clears the documents of collections that the remote peer no longer subscribes to, and returns the others for a retry. */
-    List<DocumentKey> startRetries(Predicate<String> isSubscribed) {
+    /** Clears the documents that the remote peer no longer wants or may no longer read, and returns the others for a retry. */
+    List<DocumentKey> startRetries(Predicate<DocumentKey> isDue) {
         update(list().without(list().documents().keySet().stream()
-                .filter(key -> !isSubscribed.test(key.collection()))
+                .filter(isDue.negate())
                 .toList()));
         announceChanges();
         return List.copyOf(list().documents().keySet());

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
@@ -13,9 +14,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** All subscriptions of the remote peer, as its SUBS messages define them. Loop only. */
 final class RemoteSubscriptions {
+    private static final Logger log = Logs.of(RemoteSubscriptions.class);
+
     private final SendContext context;
 
     /** By ascending id. */
@@ -82,6 +86,12 @@ final class RemoteSubscriptions {
             throw new ProtocolException("invalid subscription query " + added.id() + " in SUBS: " + e.getMessage());
         }
         context.host().routing().add(query);
+        if (!query.isSystem() && context.tags().include(query.collection())) {
+            log.warn(
+                    "Remote peer {} subscribes to collection {}, which it may not read: the subscription matches nothing",
+                    context.remote().peerKey(),
+                    query.collection());
+        }
         Message.Position parked = added.since();
         long since =
                 Resumption.mayResumeParked(parked, query.collection(), context.tags(), snapshot) ? parked.commit() : 0;

@@ -27,8 +27,12 @@ record SendContext(
 
     /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
     boolean mayShare(DocumentKey document) {
-        return host.access().isInScope(remote, document.collection())
-                && host.access().mayRead(remote, document);
+        return host.access().isInScope(remote, document.collection()) && mayRead(document);
+    }
+
+    /** Whether the remote peer's permissions allow it to receive the document, or to learn its id. */
+    boolean mayRead(DocumentKey document) {
+        return host.access().mayRead(remote, document);
     }
 
     /** Ends the session if the request is still unanswered when the timeout expires. */

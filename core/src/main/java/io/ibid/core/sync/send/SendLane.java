@@ -275,7 +275,8 @@ final class SendLane {
                     appendIfSelected(entry, record);
                 }
                 seek(entry.commit(), entry.key());
-                if (!isStaged(entry)) {
+                // A checkpoint names its document to the remote peer.
+                if (!isStaged(entry) && context.mayRead(entry.key())) {
                     stream.checkpoint(entry.commit(), entry.key());
                 }
             }

@@ -7,8 +7,8 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
@@ -103,7 +103,7 @@ final class SendStream {
 
     /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */
     private boolean checkAccess(DocumentKey key) {
-        ScopedAccess access = context.host().access();
+        Access access = context.host().access();
         RemotePeer remote = context.remote();
         String collection = key.collection();
         if (!access.isInScope(remote, collection)) {

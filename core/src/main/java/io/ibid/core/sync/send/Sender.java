@@ -150,7 +150,9 @@ public final class Sender {
                 openLaneForNewSubscriptions(snapshot);
             }
         }
-        context.setAside().startRetries(lanes::covers).forEach(lanes.live()::enqueueRetry);
+        context.setAside()
+                .startRetries(key -> lanes.covers(key.collection()) && context.mayRead(key))
+                .forEach(lanes.live()::enqueueRetry);
         reportProgress();
         // The peer may have evicted documents of units that we are still applying from its earlier sessions.
         // It treats our first CUT as confirmation that we handled those evictions, so the units must commit first.
@@ -267,7 +269,7 @@ public final class Sender {
                 toReconcile.isEmpty() ? lane.position() : new BacklogEstimate.Position(members.collections(), 0, null);
         BacklogEstimate backlog = members.isEmpty()
                 ? BacklogEstimate.NOTHING
-                : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId());
+                : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context::mayRead);
         List<Long> others = new ArrayList<>(lane == lanes.live() ? List.of() : members.ids());
         others.removeAll(toReconcile);
         session.send(new Message.ResumeOk(
@@ -304,8 +306,15 @@ public final class Sender {
 
     public void on(Message.Refused refused) {
         if (isResumed()) {
-            retained.on(refused);
-            context.setAside().on(refused, unit.lastCut()).forEach(lanes.live()::enqueueRetry);
+            // We never sent the others. Listing them would tell the remote peer that they exist.
+            Message.Refused readable = new Message.Refused(
+                    refused.report(),
+                    refused.isTruncated(),
+                    refused.documents().stream()
+                            .filter(refusal -> context.mayRead(refusal.key()))
+                            .toList());
+            retained.on(readable);
+            context.setAside().on(readable, unit.lastCut()).forEach(lanes.live()::enqueueRetry);
             pump.wake();
         } else {
             context.setAside().setStatedReport(refused.report());

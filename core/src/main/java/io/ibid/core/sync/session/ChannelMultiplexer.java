@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -78,8 +79,13 @@ final class ChannelMultiplexer {
         }
 
         @Override
-        public boolean isServer() {
-            return peer.isServer();
+        public Grant grant() {
+            return peer.grant();
+        }
+
+        @Override
+        public boolean usesLogins() {
+            return peer.usesLogins();
         }
 
         @Override

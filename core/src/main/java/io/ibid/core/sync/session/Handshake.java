@@ -73,6 +73,7 @@ final class Handshake {
                 | Message.Hello.LAZY
                 | Message.Hello.REFUSALS
                 | Message.Hello.LARGE_VECTORS
+                | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                 | (host.config().compresses() ? Message.Hello.LZ4 : 0);
     }

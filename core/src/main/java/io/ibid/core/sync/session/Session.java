@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -21,6 +22,7 @@ import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,6 +107,7 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         try {
+            requireUnexpiredGrant();
             body.run();
             flush();
         } catch (ProtocolException e) {
@@ -115,6 +118,27 @@ public final class Session implements Link.Handler, SessionContext {
         } catch (IbidException e) {
             owner.onStoreFailure(this, e);
         }
+    }
+
+    /** Checked before every event, so nothing is accepted after the expiry. The tick ends an idle session. */
+    private void requireUnexpiredGrant() {
+        if (remainingGrantMs() <= 0) {
+            throw new ProtocolException(
+                    FaultCode.AUTH,
+                    "the login expired at " + Instant.ofEpochMilli(grantExpiresAtMs())
+                            + "; log in again, or correct the clock that is wrong");
+        }
+    }
+
+    private long grantExpiresAtMs() {
+        return remote == null ? Grant.NEVER : remote.grant().expiresAtMs();
+    }
+
+    private long remainingGrantMs() {
+        long expiresAtMs = grantExpiresAtMs();
+        return expiresAtMs == Grant.NEVER
+                ? Long.MAX_VALUE
+                : expiresAtMs - host.env().clock().wallMs();
     }
 
     @Override
@@ -231,6 +255,7 @@ public final class Session implements Link.Handler, SessionContext {
     private void onHello(Message.Hello hello) {
         RemotePeer peer = handshake.validate(hello);
         remote = peer;
+        requireUnexpiredGrant();
         owner.onHello(this, peer, hello.nonce());
         if (isEnded()) {
             return;
@@ -328,7 +353,9 @@ public final class Session implements Link.Handler, SessionContext {
                 if (needsPing) {
                     send(new Message.Ping(false, nowMs()));
                 }
-                tickTimer = host.env().timers().after(nextCheckMs, () -> event(this::tick));
+                tickTimer = host.env()
+                        .timers()
+                        .after(Math.min(nextCheckMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
                 if (isOpen) {
                     receiver().onTick();
                 }

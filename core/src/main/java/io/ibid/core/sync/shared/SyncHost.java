@@ -5,12 +5,12 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.MisdatedDocuments;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.PeerRegistry;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.RoutingFields;
-import io.ibid.core.sync.peer.ScopedAccess;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TombstoneTtl;
 import java.util.function.Predicate;
@@ -30,7 +30,7 @@ public record SyncHost(
         Ablation ablation,
         Supplier<Published> snapshots,
         Supplier<Writer> writers,
-        ScopedAccess access,
+        Access access,
         Subscriptions subscriptions,
         RoutingFields routing,
         TombstoneTtl tombstones,

@@ -161,7 +161,7 @@ public final class FrameReader {
                     FaultCode.VERSION,
                     "HELLO of protocol " + protocol + "; this peer speaks " + Message.Hello.PROTOCOL);
         }
-        String databaseId = text(Limits.CREDENTIAL_BYTES_MAX);
+        String databaseId = text(Limits.DATABASE_ID_BYTES_MAX);
         byte[] peerKey = in.bytes(Message.Hello.PEER_KEY_BYTES);
         StoreId storeId = StoreId.of(in.bytes(StoreId.LENGTH));
         boolean isServer = flag();

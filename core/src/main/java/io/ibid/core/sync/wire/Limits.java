@@ -2,8 +2,10 @@ package io.ibid.core.sync.wire;
 
 /** Sizes that the wire format fixes. The others are in {@link io.ibid.core.threshold.SyncThreshold}. */
 public final class Limits {
-    /** Bytes of a database id or a credential. */
-    public static final int CREDENTIAL_BYTES_MAX = 16 << 10;
+    public static final int DATABASE_ID_BYTES_MAX = 16 << 10;
+
+    /** Bytes of a credential, which may carry the largest permissions. */
+    public static final int CREDENTIAL_BYTES_MAX = 256 << 10;
     /** Lanes 0 to 7: the live one and seven backfills. */
     public static final int LANES = 8;
 

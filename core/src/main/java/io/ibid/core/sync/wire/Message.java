@@ -66,6 +66,8 @@ public sealed interface Message {
         public static final long LARGE_VECTORS = 64;
         /** The peer's {@code stale_peer_policy} is RESURRECT. */
         public static final long RESURRECTS = 128;
+        /** The peer has a login or issues them. It exchanges revocations, and vouches for references to attachments. */
+        public static final long LOGINS = 256;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

@@ -19,7 +19,7 @@ public enum SetAsideReason {
 
     PERMISSION(
             "permissionDenied",
-            "the sender may not write it; grant the permission, or evict the document at the sender"),
+            "the sender may not write it, or the receiver may not read it; grant the permission, or evict the document at the sender"),
 
     BOUNDS(
             "documentTooManyWriters",

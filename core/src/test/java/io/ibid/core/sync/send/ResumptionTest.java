@@ -35,7 +35,11 @@ class ResumptionTest {
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.checkToken(
-                    resume, List.of(), new FilterTags(Access.ALL, remote), published, Ablation.NONE);
+                    resume,
+                    List.of(),
+                    new FilterTags(new Access(remote.peerKey(), false), remote),
+                    published,
+                    Ablation.NONE);
             return reset == null ? null : reset.reason();
         }
     }

@@ -11,10 +11,10 @@ import io.ibid.core.value.Value;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-class ScopedAccessTest {
+class AccessTest {
     private static final PeerKey OWN = PeerKey.of(HexFormat.of().parseHex("02" + "07".repeat(32)));
 
-    private final ScopedAccess access = new ScopedAccess(Access.ALL, OWN, true);
+    private final Access access = new Access(OWN, true);
 
     private static RemotePeer partner(boolean isServer) {
         return new RemotePeer(
@@ -44,7 +44,7 @@ class ScopedAccessTest {
 
     @Test
     void a_device_sends_no_information_but_its_own() {
-        ScopedAccess ofDevice = new ScopedAccess(Access.ALL, OWN, false);
+        Access ofDevice = new Access(OWN, false);
         assertThat(ofDevice.mayRead(partner(true), told(OWN.toString()))).isTrue();
         assertThat(ofDevice.mayRead(partner(true), told("another"))).isFalse();
         assertThat(ofDevice.mayRead(partner(false), told(OWN.toString()))).isFalse();

@@ -1,0 +1,238 @@
+package io.ibid.core.revocation;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The revocations that this peer knows. The set only grows, so two peers agree once each has sent what the other lacks. A revocation takes
+ * effect as soon as it is added, and is then stored and passed on. Loop only, unless a method says otherwise.
+ */
+public final class Revocations implements SideChannel, SystemCollection {
+    private static final Logger log = Logs.of(Revocations.class);
+    private static final String NAMESPACE = "revocations";
+
+    private final Env env;
+    private final LocalState state;
+    private final Supplier<List<PeerKey>> authorities;
+    private final Consumer<Function<Grant, @Nullable Revocation>> endSessions;
+    private final SortedMap<String, Revocation> byId = new ConcurrentSkipListMap<>();
+    private final Set<RevocationPeer> peers = new LinkedHashSet<>();
+    private long bytes;
+    private volatile boolean isEnforced = true;
+
+    /** Null after a change, until it is needed. */
+    private byte @Nullable [] digest;
+
+    /**
+     * Loads the stored revocations. Blocks; called before the loop runs.
+     *
+     * @param authorities the keys that may sign revocations
+     * @param endSessions ends the sessions for whose grant the given function returns a revocation
+     */
+    public Revocations(
+            Env env,
+            LocalState state,
+            Supplier<List<PeerKey>> authorities,
+            Consumer<Function<Grant, @Nullable Revocation>> endSessions) {
+        this.env = env;
+        this.state = state;
+        this.authorities = authorities;
+        this.endSessions = endSessions;
+        for (Value stored : state.list(NAMESPACE).values()) {
+            byte[] encoded = ((Value.Binary) stored).bytes();
+            Revocation revocation = Revocation.decode(encoded);
+            byId.put(revocation.id(), revocation);
+            bytes += encoded.length;
+        }
+    }
+
+    /** Applies {@code peer_certificate_revocation_check_enabled}. Revocations are stored and passed on either way. */
+    public void setEnforced(boolean enforced) {
+        if (enforced != isEnforced) {
+            isEnforced = enforced;
+            endSessions.accept(this::find);
+        }
+    }
+
+    /** Any thread. Returns a revocation of the grant; null if there is none, or if revocations are not enforced. */
+    public @Nullable Revocation find(Grant grant) {
+        return findAmong(byId.values(), grant);
+    }
+
+    private @Nullable Revocation findAmong(Collection<Revocation> candidates, Grant grant) {
+        return isEnforced
+                ? candidates.stream()
+                        .filter(revocation -> revocation.matches(grant))
+                        .findFirst()
+                        .orElse(null)
+                : null;
+    }
+
+    /** Any thread. Oldest first. */
+    public List<Revocation> list() {
+        return byId.values().stream()
+                .sorted(Comparator.comparingLong(Revocation::createdAtMs))
+                .toList();
+    }
+
+    /**
+     * Adds a revocation that this peer's authority has signed.
+     *
+     * @param done called with null once it is durable, or with the failure. If only the storage has failed, the revocation is in effect until
+     *     this peer restarts
+     */
+    public void add(Revocation revocation, Consumer<@Nullable Throwable> done) {
+        addAll(List.of(revocation), null, done);
+    }
+
+    private void addAll(
+            List<Revocation> revocations, @Nullable RevocationPeer source, Consumer<@Nullable Throwable> done) {
+        List<Revocation> added = new ArrayList<>();
+        LocalState.Update update = new LocalState.Update();
+        IbidException overflow = null;
+        for (Revocation revocation : revocations) {
+            byte[] encoded = revocation.encode();
+            if (!byId.containsKey(revocation.id())) {
+                if (ChannelThreshold.REVOCATION_LIST_BYTES.isExceededBy(bytes + encoded.length)) {
+                    overflow = overflow();
+                    continue;
+                }
+                byId.put(revocation.id(), revocation);
+                bytes += encoded.length;
+                digest = null;
+                added.add(revocation);
+            }
+            update.put(NAMESPACE, revocation.id(), new Value.Binary(encoded));
+        }
+        endSessions.accept(grant -> findAmong(added, grant));
+        for (RevocationPeer peer : List.copyOf(peers)) {
+            if (peer != source) {
+                peer.enqueue(added);
+            }
+        }
+        IbidException rejected = overflow;
+        state.update(update, failure -> done.accept(failure == null ? rejected : failure));
+    }
+
+    private static IbidException overflow() {
+        return new IbidException(
+                ErrorCode.VALIDATION,
+                "cannot add a revocation: those of a database are limited to "
+                        + ChannelThreshold.REVOCATION_LIST_BYTES.value()
+                        + " bytes; reject the user at the identity provider, and let the login expire");
+    }
+
+    // ---- the side channel
+
+    @Override
+    public ChannelId id() {
+        return ChannelId.REVOCATIONS;
+    }
+
+    @Override
+    public Handler open(ChannelLink link) {
+        RevocationPeer peer = new RevocationPeer(this, link);
+        if (link.usesLogins() && !authorities.get().isEmpty()) {
+            peers.add(peer);
+            peer.sendDigest();
+        }
+        return peer;
+    }
+
+    void disconnected(RevocationPeer peer) {
+        peers.remove(peer);
+    }
+
+    /** In the order of their ids. */
+    Collection<Revocation> all() {
+        return byId.values();
+    }
+
+    /** The SHA-256 of all ids. */
+    byte[] digest() {
+        if (digest == null) {
+            digest = Sha256.digest().digest(ids());
+        }
+        return digest;
+    }
+
+    /** All ids in ascending order, as bytes. */
+    byte[] ids() {
+        return HexFormat.of().parseHex(String.join("", byId.keySet()));
+    }
+
+    /**
+     * Checks the signatures of a remote peer's revocations off the loop, and adds the genuine ones.
+     *
+     * @param done called with null, or with the cause at the first that is not genuine
+     */
+    void verifyAndAdd(List<byte[]> encodings, RevocationPeer source, Consumer<@Nullable Throwable> done) {
+        List<PeerKey> trusted = authorities.get();
+        List<Revocation> genuine = new ArrayList<>();
+        env.offload()
+                .run(
+                        () -> encodings.forEach(encoded -> collectIfNew(Revocation.decode(encoded), trusted, genuine)),
+                        invalid -> {
+                            if (!genuine.isEmpty()) {
+                                addAll(genuine, source, failure -> {
+                                    if (failure != null) {
+                                        log.error(
+                                                "A revocation from a remote peer was not stored: {}",
+                                                failure.getMessage());
+                                    }
+                                });
+                            }
+                            done.accept(invalid);
+                        });
+    }
+
+    private void collectIfNew(Revocation revocation, List<PeerKey> trusted, List<Revocation> genuine) {
+        if (!byId.containsKey(revocation.id())) {
+            if (trusted.stream().noneMatch(authority -> revocation.isSignedBy(authority, env.signatures()))) {
+                throw new IbidException(
+                        ErrorCode.AUTHENTICATION_FAILED,
+                        "no trusted authority has signed revocation " + revocation.id());
+            }
+            genuine.add(revocation);
+        }
+    }
+
+    // ---- system:revocations
+
+    @Override
+    public String name() {
+        return "revocations";
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        return list().stream().map(Revocation::toValue).toList();
+    }
+}

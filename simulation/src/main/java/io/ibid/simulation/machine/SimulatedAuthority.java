@@ -1,0 +1,48 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Stands for the certificate authority of a simulated database. A credential is the encoded grant itself, since nobody forges one. */
+public final class SimulatedAuthority {
+    public static final PeerKey KEY = PeerKey.of(HexFormat.of().parseHex("03" + "ca".repeat(PeerKey.LENGTH - 1)));
+
+    private SimulatedAuthority() {}
+
+    /** Signs a revocation of the user's logins up to this time. */
+    public static Revocation revoke(String userId, long wallMs) {
+        Value.Struct args = Value.Struct.builder().put("user", Value.of(userId)).build();
+        return Revocation.create("userID = :user", args, "simulated", wallMs, new SimulatedSignatures(KEY)::sign);
+    }
+
+    /** Permissions to read and to write the documents of one collection that satisfy the respective rule. */
+    public static Permissions permit(String collection, String readRule, String writeRule) {
+        return Permissions.parse(Value.Struct.builder()
+                .put("read", rules(collection, readRule))
+                .put("write", rules(collection, writeRule))
+                .build());
+    }
+
+    /** Permissions to read and write all of a collection but one document. */
+    public static Permissions allBut(DocumentKey document) {
+        return permit(document.collection(), isNot(document), isNot(document));
+    }
+
+    /** The rule that holds for every other document of the collection. */
+    public static String isNot(DocumentKey document) {
+        return "_id != " + Json.write(document.id().value());
+    }
+
+    private static Value rules(String collection, String rule) {
+        Value queries = Value.Struct.builder()
+                .put(collection, new Value.Array(List.of(Value.of(rule))))
+                .build();
+        return Value.Struct.builder().put("queriesByCollection", queries).build();
+    }
+}
