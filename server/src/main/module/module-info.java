@@ -6,6 +6,9 @@ module ibid.server {
     requires io.helidon.webserver;
     requires io.helidon.webserver.websocket;
     requires io.helidon.websocket;
+    requires java.management;
+    requires micrometer.core;
+    requires micrometer.registry.prometheus;
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.slf4j;

@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.config.Configuration;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Installation;
@@ -7,6 +8,7 @@ import io.ibid.cli.terminal.OutputFailure;
 import io.ibid.core.error.IbidException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -39,6 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SubscriptionsCommand.class,
             KeysCommand.class,
             DatabasesCommand.class,
+            AuditCommand.class,
             CheckCommand.class,
             KeygenCommand.class,
             CompletionCommand.class
@@ -86,12 +89,19 @@ public final class Main implements Runnable {
     }
 
     static CommandLine commandLine() {
+        return commandLine(System.getenv());
+    }
+
+    static CommandLine commandLine(Map<String, String> environment) {
         CommandLine line = new CommandLine(new Main());
         line.setCommandName(Installation.CURRENT.program());
         if (Installation.CURRENT == Installation.CHECKOUT) {
             CHECKOUT_COMMANDS.forEach(line::addSubcommand);
         }
         line.addSubcommand(HelpCommand.class);
+        Stream.of("serve", "peer")
+                .map(line.getSubcommands()::get)
+                .forEach(command -> Configuration.addTo(command, environment));
         line.getSubcommands().values().forEach(Main::addHelp);
         addHelp(line);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(Console.isColourful() ? Ansi.ON : Ansi.OFF));
@@ -134,7 +144,7 @@ public final class Main implements Runnable {
         String sentence = problem instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()
                 ? unexpected(unmatched)
                 : sentence(problem);
-        Console.error(line.getErr(), sentence);
+        Console.error(line.getErr(), Configuration.redact(line.getCommandSpec(), sentence));
         if (!sentence.contains("--help")) {
             line.getErr().println("See " + command + " --help.");
         }
@@ -161,13 +171,14 @@ public final class Main implements Runnable {
         PrintWriter err = line.getErr();
         switch (problem) {
             case CommandFailure failure -> {
-                Console.error(err, sentence(failure));
+                Console.error(err, Configuration.explain(line.getCommandSpec(), sentence(failure)));
                 return failure.exitCode();
             }
             case OutputFailure failure -> {
                 return failure.report(err);
             }
-            case IbidException failure -> Console.error(err, sentence(failure));
+            case IbidException failure ->
+                Console.error(err, Configuration.explain(line.getCommandSpec(), sentence(failure)));
             default -> {
                 // Not foreseen, so it is a mistake in the program: whoever reports it needs the place.
                 Console.error(err, "unexpected: " + problem);

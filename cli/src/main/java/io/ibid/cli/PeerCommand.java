@@ -1,5 +1,7 @@
 package io.ibid.cli;
 
+import io.ibid.cli.config.Secret;
+import io.ibid.cli.config.SubscriptionQuery;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -51,19 +53,26 @@ final class PeerCommand implements Callable<Integer> {
             paramLabel = "T",
             defaultValue = "development",
             description = "Development token for logging in to the --connect servers. Default: development.")
+    @Secret
     private String devToken;
 
     @Option(
             names = "--subscribe",
             paramLabel = "QUERY",
-            description = "A query that selects the documents to receive from remote peers. Repeatable. Default: none.")
-    private List<String> subscribe = List.of();
+            converter = SubscriptionQuery.Converter.class,
+            description =
+                    "A query that selects the documents to receive from remote peers, or {\"query\": QUERY, \"args\": {...}} for one with"
+                            + " arguments. Repeatable. Default: none.")
+    private List<SubscriptionQuery> subscribe = List.of();
 
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
             description = "Address to serve the HTTP API on; port 0 picks a free port. Default: no HTTP.")
     private @Nullable String http;
+
+    @Mixin
+    private ProcessOptions service = new ProcessOptions();
 
     @Spec
     private CommandSpec spec;
@@ -92,7 +101,7 @@ final class PeerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (http == null) {
-            options.requireNoHttpOptions();
+            options.requireNoHttpOptions(spec);
         }
         Address httpAddress = http == null ? null : Address.of("--http", http);
         List<String> listeners = listen.stream()
@@ -108,8 +117,7 @@ final class PeerCommand implements Callable<Integer> {
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
         connect.forEach(address -> requireAllowed(address, database.sharedKey() != null));
-        try (ServingProcess process = new ServingProcess(
-                database, spec.commandLine().getOut(), spec.commandLine().getErr())) {
+        try (ServingProcess process = service.start(database, spec.commandLine())) {
             subscribe.forEach(process::subscribe);
             if (httpAddress != null) {
                 process.http(options.http(httpAddress));

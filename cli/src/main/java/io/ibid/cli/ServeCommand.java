@@ -1,11 +1,9 @@
 package io.ibid.cli;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.ServerOptions;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,23 +41,19 @@ final class ServeCommand implements Callable<Integer> {
     @Mixin
     private LoginOptions logins = new LoginOptions();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Not supported in this version.")
-    private @Nullable String config;
+    @Mixin
+    private ProcessOptions service = new ProcessOptions();
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() {
-        if (config != null) {
-            throw CommandFailure.usage("--config is not supported in this version; use the command-line options");
-        }
         ServerOptions server = options.http(Address.of("--http", http));
         logins.configure(server);
         Address peerAddress = Address.of("--peer", peer);
         DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
-        try (ServingProcess process = new ServingProcess(
-                database, spec.commandLine().getOut(), spec.commandLine().getErr())) {
+        try (ServingProcess process = service.start(database, spec.commandLine())) {
             process.http(server);
             process.sync(List.of(peerAddress.toString()), List.of());
             return process.serve();

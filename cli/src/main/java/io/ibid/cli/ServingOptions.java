@@ -1,5 +1,7 @@
 package io.ibid.cli;
 
+import io.ibid.cli.config.Configuration;
+import io.ibid.cli.config.Secret;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Installation;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
@@ -30,7 +33,8 @@ final class ServingOptions {
             names = "--database",
             paramLabel = "ID",
             defaultValue = DataFolder.DATABASE,
-            description = "The database; a folder of that name in DIR. Partners must have the same. Default: demo.")
+            description =
+                    "The id of the database, which is a folder of that name in DIR. Remote peers must use the same id. Default: demo.")
     private String databaseId;
 
     @Option(
@@ -39,6 +43,7 @@ final class ServingOptions {
             description =
                     "The key that HTTP clients must show, 16 characters or more. Default: one is made at the first start"
                             + " and shown once.")
+    @Secret
     private @Nullable String apiKey;
 
     @Option(
@@ -76,8 +81,9 @@ final class ServingOptions {
     }
 
     /** Refuses the options of the HTTP port on a peer that has none. */
-    void requireNoHttpOptions() {
-        if (apiKey != null) {
+    void requireNoHttpOptions(CommandSpec command) {
+        // IBID_API_KEY may be set for the client commands.
+        if (apiKey != null && !Configuration.isFromEnvironment(command, "--api-key")) {
             throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
         }
         if (tls.isGiven()) {

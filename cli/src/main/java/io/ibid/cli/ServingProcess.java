@@ -1,9 +1,11 @@
 package io.ibid.cli;
 
+import io.ibid.cli.config.SubscriptionQuery;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableFile;
@@ -30,6 +32,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -40,13 +43,16 @@ import org.slf4j.event.Level;
  */
 final class ServingProcess implements AutoCloseable {
     private final OpenDatabase database;
+    private final ProcessOptions service;
     private final PrintWriter out;
     private final PrintWriter err;
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final StringBuilder ready = new StringBuilder("ready");
+    private @Nullable Server server;
 
     /** Opens the database. */
-    ServingProcess(DatabaseOptions options, PrintWriter out, PrintWriter err) {
+    ServingProcess(DatabaseOptions options, ProcessOptions service, PrintWriter out, PrintWriter err) {
+        this.service = service;
         this.out = out;
         this.err = err;
         this.database = OpenDatabase.open(options);
@@ -54,7 +60,7 @@ final class ServingProcess implements AutoCloseable {
         if (!options.server()) {
             keepLog(database.directory().resolve(LogRouter.FOLDER));
         }
-        database.mesh().introduce(Device.described(Device.name(), PeerDescription.NO_METADATA));
+        database.mesh().introduce(Device.described(service.deviceName(), PeerDescription.NO_METADATA));
     }
 
     /** In files too, so that a server can ask for it. On stderr comes what came before. */
@@ -72,7 +78,7 @@ final class ServingProcess implements AutoCloseable {
 
     /** Answers statements over HTTP. */
     void http(ServerOptions options) {
-        Server server = Server.start(database, options);
+        server = Server.start(database, options);
         open.push(server);
         if (options.tls() instanceof TlsChoice.FromOwnAuthority) {
             publishAuthority();
@@ -99,13 +105,17 @@ final class ServingProcess implements AutoCloseable {
     }
 
     /** Asks every partner for what the query selects, until somebody deletes the subscription. */
-    void subscribe(String query) {
+    void subscribe(SubscriptionQuery subscription) {
         Value.Struct arguments = Value.Struct.builder()
-                .put("query", Value.of(query))
-                .put("args", Value.Struct.EMPTY)
+                .put("query", Value.of(subscription.query()))
+                .put("args", subscription.arguments())
                 .build();
-        database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
-                .close();
+        try {
+            database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
+                    .close();
+        } catch (IbidException refused) {
+            throw CommandFailure.failure("--subscribe " + subscription.query() + ": " + refused.getMessage());
+        }
     }
 
     /** Sessions with the server begin with a login by this token. */
@@ -138,6 +148,9 @@ final class ServingProcess implements AutoCloseable {
     private void end(CountDownLatch closed) {
         int code = 0;
         try {
+            if (server != null) {
+                service.drain(server);
+            }
             close();
         } catch (RuntimeException failure) {
             Console.error(err, String.valueOf(failure.getMessage()));

@@ -30,6 +30,7 @@ class MainTest {
     void all_commands_are_there() {
         assertThat(commands())
                 .containsExactly(
+                        "audit",
                         "bench",
                         "check",
                         "classpath",

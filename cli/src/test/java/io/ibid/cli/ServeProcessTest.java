@@ -132,7 +132,7 @@ class ServeProcessTest {
     }
 
     @Test
-    void what_this_version_does_not_serve_is_refused() {
+    void a_bad_option_is_refused_before_the_folder_is_created() {
         StringWriter out = new StringWriter();
         assertThat(run(out, "serve", "--data", data(), "--config", "x")).isEqualTo(2);
         assertThat(run(out, "serve", "--data", data(), "--http", "4080")).isEqualTo(2);
@@ -141,7 +141,7 @@ class ServeProcessTest {
                 .isEqualTo(2);
         assertThat(run(out, "peer", "--data", data(), "--connect", "ftp://127.0.0.1:1"))
                 .isEqualTo(2);
-        assertThat(out.toString().lines()).allMatch(line -> line.startsWith("error: --"));
+        assertThat(out.toString().lines()).allMatch(line -> line.startsWith("error: --") || line.endsWith("--help."));
         assertThat(folder.resolve("data")).doesNotExist();
     }
 }

@@ -5,16 +5,21 @@ import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
 import io.helidon.webserver.websocket.WsRouting;
+import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.admin.DatabasesHandler;
+import io.ibid.server.admin.Drain;
 import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
+import io.ibid.server.admin.Readiness;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.ExecuteHandler;
 import io.ibid.server.api.RemoteHandler;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.StatementPool;
+import io.ibid.server.audit.AuditHandler;
 import io.ibid.server.audit.AuditLog;
+import io.ibid.server.audit.FailureAudit;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.auth.Authentication;
@@ -22,6 +27,7 @@ import io.ibid.server.auth.DeviceTokens;
 import io.ibid.server.auth.Login;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.metrics.Metrics;
 import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
@@ -38,10 +44,12 @@ final class Features {
     final RouteTable routes = new RouteTable();
     final List<Filter> filters = new ArrayList<>();
     final WsRouting.Builder sockets = WsRouting.builder();
-    final AuditLog audit = new AuditLog();
+    final AuditLog audit;
+    final Drain drain;
 
     private final ServerOptions options;
     private final Databases databases;
+    private final Metrics metrics;
     private final Consumer<AutoCloseable> closeOnStop;
     private final List<Authentication.Verifier> verifiers = new ArrayList<>();
 
@@ -55,6 +63,10 @@ final class Features {
         this.options = options;
         this.databases = databases;
         this.closeOnStop = closeOnStop;
+        this.audit = new AuditLog(databases.main().open().directory().resolve(LogRouter.FOLDER), options.clock());
+        this.drain = new Drain(databases);
+        this.metrics = new Metrics(databases, audit);
+        closeOnStop.accept(metrics);
         verifiers.add((database, credential) -> operatorKey.matches(credential) ? Principal.OPERATOR : null);
         addKeys();
         addDatabases();
@@ -85,10 +97,10 @@ final class Features {
     private void addData(PerDatabase<ServedDatabase> served) {
         StatementPool pool = new StatementPool("http");
         closeOnStop.accept(pool);
-        ExecuteHandler statements = new ExecuteHandler(served, pool);
+        ExecuteHandler statements = new ExecuteHandler(served, pool, audit);
         routes.add(Route.database(POST, "/api/v4|v5/store/execute", Role.READ, statements::execute));
 
-        RemoteHandler remote = new RemoteHandler(served);
+        RemoteHandler remote = new RemoteHandler(served, audit);
         routes.add(Route.database(POST, "/api/v4|v5/sync/remote_execute", Role.READ, remote::execute)
                 .withErrors(RemoteHandler::sendError));
 
@@ -110,10 +122,16 @@ final class Features {
 
     private void addAdministration() {
         routes.add(Route.server(GET, "/health", Role.NONE, Health::send));
+        routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
+        routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
+        routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, new AuditHandler(audit)::list));
     }
 
     /** The outermost filter comes first. */
     private void addFilters() {
+        filters.add(metrics);
+        filters.add(drain);
+        filters.add(new FailureAudit(audit));
         filters.add(new Authentication(verifiers));
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.server;
 
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.admin.Drain;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.ServedOpenDatabase;
 import io.ibid.server.auth.ApiKey;
@@ -12,6 +13,7 @@ import io.ibid.server.routing.Dispatcher;
 import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class Server implements HttpServer {
 
     private final Databases databases;
     private final RouteTable routes;
+    private final Drain drain;
     private final HttpEndpoint endpoint;
     private final @Nullable String generatedApiKey;
 
@@ -72,6 +75,7 @@ public final class Server implements HttpServer {
             Features features = new Features(options, databases, key.key(), served, resources::push);
             databases.openListed();
             this.routes = features.routes;
+            this.drain = features.drain;
             Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases);
             this.endpoint = HttpEndpoint.open(
                     options.host(),
@@ -113,6 +117,11 @@ public final class Server implements HttpServer {
     @Override
     public @Nullable String generatedApiKey() {
         return generatedApiKey;
+    }
+
+    /** Prepares {@link #close} so that no running request loses its response; see {@link Drain#run}. */
+    public void drain(Duration delay, Duration timeout) {
+        drain.run(delay, timeout);
     }
 
     /** Lets running statements end, closes the port, and then closes all databases but the main one. */

@@ -25,6 +25,7 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Completes a command line from the environment and the configuration file. Before picocli parses the arguments, it adds a flag for each
@@ -65,20 +66,24 @@ public final class Configuration implements IParameterPreprocessor {
                         && setting.origin().equals(setting.key().variable()));
     }
 
-    /** Removes secrets from a command's error message. If the message is about a configured value, it adds where the value was set. */
-    public static String explain(CommandSpec command, String message) {
-        List<Setting> settings = settingsOf(command);
+    /** Removes the command's secrets from a message. */
+    public static String redact(CommandSpec command, String message) {
         String redacted = message;
-        for (Setting setting : settings) {
+        for (Setting setting : settingsOf(command)) {
             if (setting.key().isSecret() && setting.value().length() >= REDACTED_MIN_CHARS) {
                 redacted = redacted.replace(setting.value(), "***");
             }
         }
-        return culprit(settings, message)
-                        .filter(setting -> !setting.origin().equals(COMMAND_LINE))
-                        .map(setting -> setting.origin() + ": ")
-                        .orElse("")
-                + redacted;
+        return redacted;
+    }
+
+    /** Redacts an error message. If it is about a value from the environment or the file, adds where that value was set. */
+    public static String explain(CommandSpec command, String message) {
+        String origin = culprit(settingsOf(command), message)
+                .filter(setting -> !setting.origin().equals(COMMAND_LINE))
+                .map(setting -> setting.origin() + ": ")
+                .orElse("");
+        return origin + redact(command, message);
     }
 
     /** The setting that a message names: by flag and value if possible, otherwise by its flag, or by an address or a path. */
@@ -107,9 +112,23 @@ public final class Configuration implements IParameterPreprocessor {
         if (arguments.contains("--help") || arguments.contains("-h")) {
             return false;
         }
+        try {
+            readSettings(arguments.reversed(), command);
+        } catch (CommandFailure refused) {
+            throw new ParameterException(command.commandLine(), refused.getMessage(), refused);
+        }
+        for (Setting setting : settings.reversed()) {
+            if (!setting.origin().equals(COMMAND_LINE)) {
+                arguments.push(setting.key().flag() + "=" + setting.value());
+            }
+        }
+        return false; // picocli goes on to parse the arguments
+    }
+
+    private void readSettings(List<String> arguments, CommandSpec command) {
         Map<String, Key> keys = Key.allOf(command);
         warnOfMisspelledVariables(command);
-        addLayer(flags(arguments.reversed(), command));
+        addLayer(flags(arguments, command));
         addLayer(keys.values().stream().flatMap(this::variable).toList());
         keys.remove(CONFIG);
         settings.stream()
@@ -119,12 +138,6 @@ public final class Configuration implements IParameterPreprocessor {
                         .read().stream()
                                 .filter(setting -> !SystemParameter.isOverridden(setting, environment))
                                 .toList()));
-        for (Setting setting : settings.reversed()) {
-            if (!setting.origin().equals(COMMAND_LINE)) {
-                arguments.push(setting.key().flag() + "=" + setting.value());
-            }
-        }
-        return false; // picocli goes on to parse the arguments
     }
 
     /** The options among the arguments. Whatever else is there is left for picocli to refuse. */

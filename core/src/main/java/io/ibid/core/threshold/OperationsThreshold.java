@@ -1,9 +1,19 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of a running server's configuration, audit log and shutdown. */
+/** Thresholds of a running server's configuration, audit log and metrics. */
 public enum OperationsThreshold implements Threshold {
     /** Size of a configuration file, and of a file that holds a secret. */
-    CONFIG_FILE_BYTES(Range.limit(1 << 20));
+    CONFIG_FILE_BYTES(Range.limit(1 << 20)),
+
+    /** Size at which a file of the audit log becomes the previous one, and replaces that. */
+    AUDIT_FILE_BYTES(Range.limit(8 << 20)),
+    /** Length at which a text in the audit log is cut. */
+    AUDIT_TEXT_CHARS(Range.limit(1_000)),
+    /** Entries of the audit log in one response. */
+    AUDIT_PAGE_ENTRIES(Range.limit(10_000)),
+
+    /** Time for which scrapes share one measurement of a database's folder. */
+    METRICS_DISK_SAMPLE_MS(Range.limit(60_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -2,6 +2,9 @@ package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
 
+import io.ibid.server.audit.Actor;
+import io.ibid.server.audit.AuditLog;
+import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.BodyBudget;
@@ -18,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExecuteHandler {
     private final PerDatabase<ServedDatabase> databases;
     private final StatementPool pool;
+    private final AuditLog audit;
     private final StatementRunner runner = new StatementRunner();
 
-    public ExecuteHandler(PerDatabase<ServedDatabase> databases, StatementPool pool) {
+    public ExecuteHandler(PerDatabase<ServedDatabase> databases, StatementPool pool, AuditLog audit) {
         this.databases = databases;
         this.pool = pool;
+        this.audit = audit;
     }
 
     public void execute(Exchange exchange) throws InterruptedException {
@@ -38,6 +43,7 @@ public final class ExecuteHandler {
         Principal principal = exchange.principal();
         boolean strict = exchange.isStrict();
         Format bodyFormat = exchange.bodyFormat();
+        StatementAudit statementAudit = new StatementAudit(audit, Actor.of(exchange));
         Long atLeast = transactionId(exchange);
         try (BodyBudget.Share memory = exchange.bodyMemory()) {
             byte[] body = RequestBody.read(exchange.request(), memory);
@@ -50,7 +56,14 @@ public final class ExecuteHandler {
                     interest -> runner.run(
                             body,
                             new StatementRunner.Job(
-                                    database, principal, strict, bodyFormat, format, deadline, interest::isGone)),
+                                    database,
+                                    principal,
+                                    strict,
+                                    bodyFormat,
+                                    format,
+                                    deadline,
+                                    interest::isGone,
+                                    statementAudit)),
                     deadline,
                     exchange.client());
         }

@@ -4,7 +4,9 @@ import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.server.audit.AuditLog;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.ClientGoneException;
@@ -26,10 +28,12 @@ public final class RemoteHandler {
     private static final long WATCH_EVERY_MS = 200;
 
     private final PerDatabase<ServedDatabase> databases;
+    private final AuditLog audit;
     private final Semaphore places = new Semaphore(HTTP_RUNNING_REMOTE_QUERIES.intValue());
 
-    public RemoteHandler(PerDatabase<ServedDatabase> databases) {
+    public RemoteHandler(PerDatabase<ServedDatabase> databases, AuditLog audit) {
         this.databases = databases;
+        this.audit = audit;
     }
 
     public void execute(Exchange exchange) throws InterruptedException {
@@ -57,7 +61,7 @@ public final class RemoteHandler {
         }
         try {
             ExecuteRequest request = ExecuteRequest.of(exchange.readBody());
-            return ask(databases.of(exchange.database()), request, exchange.isStrict(), exchange.client());
+            return ask(exchange, request);
         } catch (ClientGoneException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
@@ -67,10 +71,17 @@ public final class RemoteHandler {
         }
     }
 
-    private static Answer ask(ServedDatabase database, ExecuteRequest request, boolean strict, ClientWatch client)
-            throws InterruptedException {
+    private Answer ask(Exchange exchange, ExecuteRequest request) throws InterruptedException {
+        ServedDatabase database = databases.of(exchange.database());
+        ClientWatch client = exchange.client();
         try (RemoteQueryCall call = database.remoteQuery(
-                request.statement(), request.arguments(), strict, HTTP_REMOTE_RESPONSES_BYTES.value())) {
+                request.statement(), request.arguments(), exchange.isStrict(), HTTP_REMOTE_RESPONSES_BYTES.value())) {
+            audit.record(
+                    exchange,
+                    "remote_query",
+                    Value.Struct.builder()
+                            .put("statement", Value.of(request.statement()))
+                            .build());
             while (!call.await(WATCH_EVERY_MS)) {
                 client.begin();
                 if (client.isGone()) {

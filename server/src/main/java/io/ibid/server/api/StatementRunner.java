@@ -6,6 +6,7 @@ import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
@@ -39,7 +40,8 @@ final class StatementRunner {
             Format bodyFormat,
             Format format,
             Deadline deadline,
-            BooleanSupplier cancelled) {}
+            BooleanSupplier cancelled,
+            StatementAudit audit) {}
 
     Answer run(byte[] body, Job job) {
         ExecuteRequest request;
@@ -50,13 +52,17 @@ final class StatementRunner {
         }
         Spool rows = new Spool(job.database().scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
         try {
-            return new StatementAnswer(run(request, job, rows), rows);
+            Summary summary = run(request, job, rows);
+            job.audit().onFinished(request.statement(), null);
+            return new StatementAnswer(summary, rows);
         } catch (Throwable e) { // the pool thread lives on; errors of the virtual machine reach the log and the client
             rows.close();
             QueryType type = e instanceof IbidException || e instanceof Refusal
                     ? job.database().typeOf(request.statement())
                     : QueryType.UNKNOWN;
-            return Answer.failed(type, Failure.of(e, job.deadline()));
+            Failure failure = Failure.of(e, job.deadline());
+            job.audit().onFinished(request.statement(), failure);
+            return Answer.failed(type, failure);
         }
     }
 

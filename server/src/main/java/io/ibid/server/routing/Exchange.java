@@ -26,6 +26,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One request and its response, with the route, the database and the principal. Confined to the connection's thread. */
@@ -38,6 +39,7 @@ public final class Exchange {
     private final BodyBudget bodies;
     private final ClientWatch client = ClientWatch.current();
     private Principal principal = Principal.ANONYMOUS;
+    private Consumer<Failure> failureListener = failure -> {};
 
     Exchange(ServerRequest request, ServerResponse response, Target target, HostedDatabase main, BodyBudget bodies) {
         this.request = request;
@@ -87,6 +89,16 @@ public final class Exchange {
 
     public void authenticateAs(Principal authenticated) {
         principal = authenticated;
+    }
+
+    /** Whether the operator asks without naming a database. Reports then cover all databases. */
+    public boolean addressesWholeServer() {
+        return principal.role() == Role.OPERATOR && !namesDatabase();
+    }
+
+    /** Calls the listener if a filter or the handler throws a failure, before the failure is sent. */
+    public void onFailure(Consumer<Failure> listener) {
+        failureListener = failureListener.andThen(listener);
     }
 
     public ClientWatch client() {
@@ -190,6 +202,7 @@ public final class Exchange {
 
     /** Sends a failure in the body of the route. */
     void fail(Failure failure) {
+        failureListener.accept(failure);
         response.status(Status.create(failure.status()));
         setHeaders(failure.headers());
         if (target.routes().isEmpty()) {

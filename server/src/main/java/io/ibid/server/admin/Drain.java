@@ -1,0 +1,84 @@
+package io.ibid.server.admin;
+
+import io.helidon.http.HeaderValues;
+import io.ibid.peer.runtime.thread.InFlight;
+import io.ibid.server.database.Databases;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import io.ibid.server.routing.Route;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a server out of service without losing a response. As a filter, it counts running requests and later refuses new ones. */
+public final class Drain implements Filter {
+    private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+
+    /** The routes with which the drain itself is watched. */
+    private static final Set<String> PROBES = Set.of("/health", "/ready", "/metrics");
+
+    private final Databases databases;
+    private final InFlight requests = new InFlight();
+    private final List<Runnable> streams = new ArrayList<>();
+    private volatile boolean hasBegun;
+
+    public Drain(Databases databases) {
+        this.databases = databases;
+    }
+
+    /** Before the server starts: registers what ends responses that would never finish by themselves. */
+    public void endStreamsWith(Runnable end) {
+        streams.add(end);
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        Route route = exchange.route();
+        if (route != null && PROBES.contains(route.path())) {
+            next.run();
+            return;
+        }
+        requests.enter(() -> refusal(exchange));
+        try {
+            next.run();
+        } finally {
+            requests.exit();
+        }
+    }
+
+    private static Refusal refusal(Exchange exchange) {
+        exchange.response().header(HeaderValues.CONNECTION_CLOSE);
+        return new Failure(503, "http/unavailable", "the server is shutting down; try again in a moment")
+                .with("Retry-After", "1")
+                .refusal();
+    }
+
+    /**
+     * Fails {@code /ready}, refuses new requests, waits for the running ones, and then ends the sessions of devices. The sessions go last
+     * because a running remote query needs them.
+     *
+     * @param delay for which new requests are still served, so that a load balancer can notice {@code /ready} first
+     * @param timeout for the running requests
+     */
+    public void run(Duration delay, Duration timeout) {
+        hasBegun = true;
+        LOG.info("Draining: new requests are refused in {} s", delay.toSeconds());
+        try {
+            Thread.sleep(delay);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+        streams.forEach(Runnable::run);
+        requests.close(timeout.toMillis());
+        databases.all().forEach(database -> database.open().sync().stop());
+    }
+}

@@ -1,0 +1,56 @@
+package io.ibid.server.audit;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.query.syntax.Command;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.server.audit.AuditLog.Outcome;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Role;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Records the administrative statements of one request, with their text but without their arguments. */
+public record StatementAudit(AuditLog log, Actor actor) {
+    /** Spares nearly all statements a second parse. */
+    private static final Pattern ORDINARY = Pattern.compile("(?i)\\s*(SELECT|INSERT|UPDATE|DELETE)\\b");
+
+    /** @param failure null if the statement has succeeded */
+    public void onFinished(String statement, @Nullable Failure failure) {
+        StatementKind kind = ORDINARY.matcher(statement).lookingAt() ? null : administrativeKind(statement);
+        if (kind == null) {
+            return;
+        }
+        Value.Struct.Builder details = Value.Struct.builder().put("statement", Value.of(statement));
+        Outcome outcome = Outcome.OK;
+        if (failure != null) {
+            details.put("error", Value.of(failure.description()));
+            boolean isAllowed = actor.principal().role().includes(Role.ADMIN)
+                    && !actor.principal().isRestricted();
+            outcome = isAllowed ? Outcome.FAILED : Outcome.REFUSED;
+        }
+        log.record(actor, "statement." + kind.name().toLowerCase(Locale.ROOT), outcome, details.build());
+    }
+
+    /** Null for every other statement, and for text that is no statement. */
+    private static @Nullable StatementKind administrativeKind(String statement) {
+        Command command;
+        try {
+            command = StatementThread.prepare(statement, () -> Parser.parse(statement));
+        } catch (IbidException invalid) {
+            return null;
+        }
+        StatementKind written = StatementKind.of(command);
+        // PROFILE runs the statement that it carries. EXPLAIN and ADVISE do not.
+        StatementKind kind = written == StatementKind.PROFILE || written == StatementKind.PROFILED_MUTATION
+                ? StatementKind.of(command.carried())
+                : written;
+        return switch (kind) {
+            case EVICT, ALTER_SYSTEM, CREATE_INDEX, DROP_INDEX, ADVISE_AND_PROVISION, EXECUTE_FUNCTION -> kind;
+            case SELECT, INSERT, UPDATE, DELETE, SHOW, EXPLAIN, PROFILE, PROFILED_MUTATION, ADVISE -> null;
+        };
+    }
+}

@@ -1,0 +1,225 @@
+package io.ibid.server.metrics;
+
+import static io.ibid.core.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.DatabaseStatistics;
+import io.ibid.peer.runtime.DiskUsage;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.routing.Route;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The meters of one database. Those of the store and of sync read counters that the database keeps anyway, once per scrape. No label value
+ * comes from a client. Closing removes all meters from the registry. Thread-safe.
+ */
+final class DatabaseMeters implements AutoCloseable {
+    static final String LABEL = "database";
+
+    /** The status of a request whose connection closed before the response was complete, as in nginx. */
+    static final int NO_RESPONSE = 499;
+
+    private static final String PREFIX = "ibid.server.";
+    private static final String LOGIN_PATH = "/_ditto/auth/login";
+    private static final Duration[] BUCKETS = LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000, 30_000)
+            .mapToObj(Duration::ofMillis)
+            .toArray(Duration[]::new);
+
+    private record RequestKind(String method, String route, int status) {}
+
+    private record RequestMeters(Counter count, Timer duration) {}
+
+    private record DiskSample(long takenNs, DiskUsage folder, DiskUsage attachments) {
+        static DiskSample of(Path directory) {
+            return new DiskSample(
+                    System.nanoTime(), DiskUsage.of(directory), DiskUsage.of(directory.resolve("ditto_attachments")));
+        }
+    }
+
+    private final MeterRegistry registry;
+    private final OpenDatabase database;
+    private final Tags tags;
+    private final Map<RequestKind, RequestMeters> requests = new ConcurrentHashMap<>();
+    private final Counter acceptedLogins;
+    private final Counter rejectedLogins;
+    private final Counter failedLogins;
+    private volatile DatabaseStatistics statistics;
+    private volatile @Nullable DiskSample disk;
+    private boolean isClosed;
+
+    DatabaseMeters(MeterRegistry registry, OpenDatabase database) {
+        this.registry = registry;
+        this.database = database;
+        this.tags = Tags.of(LABEL, database.databaseId());
+        this.statistics = database.statistics();
+        this.acceptedLogins = logins("accepted");
+        this.rejectedLogins = logins("rejected");
+        this.failedLogins = logins("failed");
+        addStore();
+        addSync();
+        addDisk();
+    }
+
+    private void addStore() {
+        counter("commits", "Commits since the database was created.", DatabaseStatistics::commitId);
+        counter("fsyncs", "Fsyncs of the write-ahead log.", DatabaseStatistics::fsyncs);
+        counter("statements", "Statements that have ended.", DatabaseStatistics::completedStatements);
+        counter("statements.failed", "Statements that have failed.", DatabaseStatistics::failedStatements);
+        gauge("statements.active", "Statements that are running.", DatabaseStatistics::activeStatements);
+        gauge(
+                "read.only",
+                "1 if the storage has failed, so that writes are rejected.",
+                now -> database.isReadOnly() ? 1 : 0);
+    }
+
+    private void addSync() {
+        gauge("sync.sessions", "Open sync sessions.", now -> now.sync().sessions());
+        counter(
+                "sync.sent.documents",
+                "Document changes sent to remote peers.",
+                now -> now.sync().sentDocuments());
+        counter(
+                "sync.received.documents",
+                "Document changes from remote peers that were committed.",
+                now -> now.sync().receivedDocuments());
+        counter(
+                "sync.sent.bytes",
+                "Bytes sent in sync sessions.",
+                now -> now.sync().sentBytes());
+        counter(
+                "sync.received.bytes",
+                "Bytes received in sync sessions.",
+                now -> now.sync().receivedBytes());
+        gauge(
+                "sync.unacknowledged.documents",
+                "Document changes that were sent but not acknowledged yet.",
+                now -> now.sync().unacknowledgedDocuments());
+        gauge(
+                "sync.lag.commits",
+                "Commits that the slowest connected peer has not acknowledged.",
+                DatabaseStatistics::lagCommits);
+    }
+
+    private void addDisk() {
+        gauge(
+                "attachments",
+                "Attachment files, incomplete ones included.",
+                now -> disk().attachments().files());
+        gauge(
+                "attachments.bytes",
+                "Size of the attachment files.",
+                now -> disk().attachments().bytes());
+        gauge(
+                "disk.used.bytes",
+                "Size of the database's folder.",
+                now -> disk().folder().bytes());
+        gauge(
+                "disk.free.bytes",
+                "Space left on the database's disk.",
+                now -> database.directory().toFile().getUsableSpace());
+    }
+
+    private void counter(String name, String help, ToLongFunction<DatabaseStatistics> value) {
+        FunctionCounter.builder(PREFIX + name, this, meters -> (double) value.applyAsLong(meters.statistics))
+                .description(help)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private void gauge(String name, String help, ToLongFunction<DatabaseStatistics> value) {
+        Gauge.builder(PREFIX + name, this, meters -> (double) value.applyAsLong(meters.statistics))
+                .description(help)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private Counter logins(String outcome) {
+        return Counter.builder(PREFIX + "logins")
+                .description("Logins of devices, by outcome.")
+                .tags(tags.and("outcome", outcome))
+                .register(registry);
+    }
+
+    /** Takes the figures for the next scrape. */
+    void refresh() {
+        try {
+            statistics = database.statistics();
+        } catch (IbidException closed) {
+            // The database is being dropped, and its meters are about to go.
+        }
+    }
+
+    /** A sample walks over all files, so scrapes share one for a while. */
+    private DiskSample disk() {
+        DiskSample sample = disk;
+        if (sample == null
+                || METRICS_DISK_SAMPLE_MS.isReachedBy(
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sample.takenNs()))) {
+            sample = DiskSample.of(database.directory());
+            disk = sample;
+        }
+        return sample;
+    }
+
+    /** @param route null if no route serves the request */
+    void onRequest(@Nullable Route route, int status, long durationNs) {
+        RequestKind kind = route == null
+                ? new RequestKind("other", "unmatched", status)
+                : new RequestKind(route.method().text(), route.path(), status);
+        RequestMeters meters = requests.get(kind);
+        if (meters == null) {
+            meters = register(kind);
+        }
+        if (meters != null) {
+            meters.count().increment();
+            meters.duration().record(durationNs, TimeUnit.NANOSECONDS);
+        }
+        if (kind.route().equals(LOGIN_PATH)) {
+            (status == 200 ? acceptedLogins : status < 500 ? rejectedLogins : failedLogins).increment();
+        }
+    }
+
+    /** Null for a request that has outlasted its database. */
+    private synchronized @Nullable RequestMeters register(RequestKind kind) {
+        if (isClosed) {
+            return null;
+        }
+        Tags route = tags.and("route", kind.route());
+        RequestMeters meters = new RequestMeters(
+                Counter.builder(PREFIX + "http.requests")
+                        .description("HTTP requests, by route pattern and status.")
+                        .tags(route.and("method", kind.method(), "status", String.valueOf(kind.status())))
+                        .register(registry),
+                Timer.builder(PREFIX + "http.request.duration")
+                        .description("Time from the headers of a request to the end of its response.")
+                        .tags(route)
+                        .serviceLevelObjectives(BUCKETS)
+                        .register(registry));
+        requests.put(kind, meters);
+        return meters;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        List<Meter> own = registry.getMeters().stream()
+                .filter(meter -> database.databaseId().equals(meter.getId().getTag(LABEL)))
+                .toList();
+        own.forEach(registry::remove);
+    }
+}

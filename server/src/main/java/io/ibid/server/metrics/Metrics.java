@@ -1,0 +1,112 @@
+package io.ibid.server.metrics;
+
+import io.ibid.server.audit.AuditLog;
+import io.ibid.server.database.Databases;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.database.PerDatabase;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/** Measures every request, and serves {@code GET /metrics}. Thread-safe. */
+public final class Metrics implements Filter, AutoCloseable {
+    private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Databases databases;
+    private final PerDatabase<DatabaseMeters> meters;
+
+    private final Lock scraping = new ReentrantLock();
+
+    /** The JVM's meters load its management classes, so they wait for the first scrape. Guarded by {@link #scraping}. */
+    private boolean hasJvmMeters;
+
+    public Metrics(Databases databases, AuditLog audit) {
+        this.databases = databases;
+        this.meters = databases.attach(database -> new DatabaseMeters(registry, database.open()));
+        FunctionCounter.builder("ibid.server.audit.lost.entries", audit, AuditLog::lostEntries)
+                .description("Entries that could not be written to the audit log.")
+                .register(registry);
+        Gauge.builder(
+                        "ibid.server.unavailable.databases",
+                        databases,
+                        all -> all.unavailable().size())
+                .description("Databases that could not be opened.")
+                .register(registry);
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        DatabaseMeters database = meters.of(exchange.database());
+        long startNs = System.nanoTime();
+        int status = DatabaseMeters.NO_RESPONSE;
+        try {
+            next.run();
+            status = exchange.response().status().code();
+        } finally {
+            database.onRequest(exchange.route(), status, System.nanoTime() - startNs);
+        }
+    }
+
+    /** The operator sees everything. Any other key sees its database, and a key of the main database also the process. */
+    public void send(Exchange exchange) {
+        if (!exchange.principal().permissions().readsEverything()) {
+            throw Failure.unauthorized("metrics need a key that may read all documents, but the permissions of "
+                            + exchange.principal().name() + " are restricted")
+                    .refusal();
+        }
+        HostedDatabase own = exchange.database();
+        String text = exchange.addressesWholeServer() ? scrape() : select(scrape(), visibleFrom(own));
+        exchange.send(200, TEXT_FORMAT, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String scrape() {
+        scraping.lock();
+        try {
+            if (!hasJvmMeters) {
+                JvmMeters.bindTo(registry);
+                hasJvmMeters = true;
+            }
+            databases.all().forEach(database -> meters.of(database).refresh());
+            return registry.scrape(TEXT_FORMAT);
+        } finally {
+            scraping.unlock();
+        }
+    }
+
+    /** No label value holds a quote, so a search for the label finds nothing else. */
+    private Predicate<String> visibleFrom(HostedDatabase database) {
+        String anyDatabase = DatabaseMeters.LABEL + "=\"";
+        String thisDatabase = anyDatabase + database.id() + "\"";
+        boolean seesProcess = database.equals(databases.main());
+        return sample -> sample.contains(thisDatabase) || (seesProcess && !sample.contains(anyDatabase));
+    }
+
+    /** The matching samples of an exposition, with the HELP and TYPE lines of their families. */
+    private static String select(String exposition, Predicate<String> samples) {
+        StringBuilder selected = new StringBuilder();
+        String header = "";
+        for (String line : exposition.lines().toList()) {
+            if (line.startsWith("#")) {
+                header = (line.startsWith("# HELP") ? "" : header) + line + "\n";
+            } else if (samples.test(line)) {
+                selected.append(header).append(line).append('\n');
+                header = "";
+            }
+        }
+        return selected.toString();
+    }
+
+    @Override
+    public void close() {
+        registry.close();
+    }
+}
