@@ -3,6 +3,7 @@ package io.ibid.cli;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
@@ -12,6 +13,10 @@ final class DataFolder {
     static final String DATABASE = "demo";
 
     private DataFolder() {}
+
+    static boolean isDatabase(Path folder) {
+        return Files.isDirectory(folder.resolve("ditto_store"));
+    }
 
     /**
      * The folder of one database.

@@ -42,6 +42,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             KeysCommand.class,
             DatabasesCommand.class,
             AuditCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             CheckCommand.class,
             KeygenCommand.class,
             CompletionCommand.class

@@ -31,6 +31,7 @@ class MainTest {
         assertThat(commands())
                 .containsExactly(
                         "audit",
+                        "backup",
                         "bench",
                         "check",
                         "classpath",
@@ -46,6 +47,7 @@ class MainTest {
                         "keys",
                         "package",
                         "peer",
+                        "restore",
                         "serve",
                         "shell",
                         "simulate",

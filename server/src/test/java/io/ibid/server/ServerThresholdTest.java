@@ -32,6 +32,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
+import io.ibid.server.admin.BackupRouteTest;
 import io.ibid.server.auth.ApiKey;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -76,6 +77,7 @@ final class ServerThresholdTest {
         responsesAreBounded();
         statementsQueueTimeOutAndAreEndedByTheShutdown();
         aStalledRequestIsClosed();
+        BackupRouteTest.clientsThatVanishOrStallGiveUpTheirSlot(directory.resolve("backup"), production);
         keysAndDatabasesAreBounded();
         loginsAreBoundedAndExpire();
         remoteQueriesAreBounded();

@@ -269,6 +269,20 @@ class AttachmentTest {
     }
 
     @Test
+    void nothing_is_collected_while_a_backup_runs() {
+        SimulatedPeer peer = scene.peer();
+        attachments(peer).unpin(scene.add(peer, bytes(300_000)).id());
+        attachments(peer).pauseCollection(() -> {});
+        attachments(peer).pauseCollection(() -> {});
+        attachments(peer).resumeCollection();
+        scene.lab.run(45 * 60_000);
+        assertThat(peer.blobs().names()).hasSize(1);
+        attachments(peer).resumeCollection();
+        scene.lab.run(11 * 60_000);
+        assertThat(peer.blobs().names()).isEmpty();
+    }
+
+    @Test
     void a_full_disk_fails_an_upload_and_leaves_nothing_behind() {
         SimulatedPeer peer = scene.peer();
         peer.blobs().fill(true);

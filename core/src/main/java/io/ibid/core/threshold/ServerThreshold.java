@@ -54,6 +54,10 @@ public enum ServerThreshold implements Threshold {
     DATABASES(Range.limit(100)),
     /** API keys of a database, including expired ones. */
     API_KEYS(Range.limit(1_000)),
+    /** Backups that are sent at once; a further one gets 503. */
+    RUNNING_BACKUPS(Range.limit(2)),
+    /** Time without progress after which either side gives up a backup. */
+    BACKUP_STALL_MS(Range.limit(60_000)),
     /** Length that an API key must have. */
     API_KEY_MIN_CHARS(Range.limit(16)),
     /** Size of the body of a login request. */

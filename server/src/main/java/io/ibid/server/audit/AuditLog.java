@@ -65,6 +65,15 @@ public final class AuditLog {
         record(Actor.of(exchange), action, Outcome.OK, details);
     }
 
+    /** Records an act that failed after its response had begun, which {@link FailureAudit} cannot see. */
+    public void recordFailure(Exchange exchange, String action, String error) {
+        record(
+                Actor.of(exchange),
+                action,
+                Outcome.FAILED,
+                Value.Struct.builder().put("error", Value.of(error)).build());
+    }
+
     /** Never throws: the act has happened by now, and its client must learn that. */
     void record(Actor actor, String action, Outcome outcome, Value.Struct details) {
         lock.lock();

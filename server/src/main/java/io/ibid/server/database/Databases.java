@@ -92,6 +92,16 @@ public final class Databases implements AutoCloseable {
         return hosted.get(id);
     }
 
+    /** Runs a short task during which no database is created or dropped. */
+    public void whileUnchanged(Runnable task) {
+        changes.lock();
+        try {
+            task.run();
+        } finally {
+            changes.unlock();
+        }
+    }
+
     public boolean hasOnlyMain() {
         return hosted.size() == 1;
     }

@@ -3,10 +3,12 @@ package io.ibid.peer.runtime.backup;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.check.BatchedWrites;
 import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
@@ -69,6 +71,7 @@ public final class Restore {
         loadAuthFiles(database, folder);
         try (DatabaseDirectory directory = new DatabaseDirectory(options)) {
             loadStore(database, directory.durable());
+            requireOwner(database.id(), directory.durable());
             loadAttachments(database, directory.blobs());
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw BackupFile.damaged("the database " + database.id() + " cannot be decoded: " + e);
@@ -111,6 +114,16 @@ public final class Restore {
         }
         Checkpoint.markRestored(writes.batch());
         writes.flush();
+    }
+
+    private static void requireOwner(String databaseId, Storage storage) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            Metadata.checkFormat(snapshot);
+            String owner = Metadata.identity(snapshot).databaseId();
+            if (!owner.equals(databaseId)) {
+                throw BackupFile.damaged("the store of " + databaseId + " belongs to the database " + owner);
+            }
+        }
     }
 
     private void loadAttachments(Manifest.Database database, Blobs blobs) throws IOException {

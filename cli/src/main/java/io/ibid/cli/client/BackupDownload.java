@@ -1,0 +1,52 @@
+package io.ibid.cli.client;
+
+import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.peer.runtime.thread.Watchdog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+
+/** Copies a server's backup into a stream. The caller verifies it: a server that fails half-way says so inside the body. */
+public final class BackupDownload {
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private BackupDownload() {}
+
+    /**
+     * @param isOneDatabase whether to back up only the client's database, even with the operator key
+     * @throws IOException when {@code out} fails
+     * @throws CommandFailure when the server refuses, falls silent or goes away
+     */
+    public static void run(ApiClient api, boolean isOneDatabase, OutputStream out) throws IOException {
+        String path = "backup?errors=inline" + (isOneDatabase ? "&scope=database" : "");
+        HttpResponse<InputStream> response =
+                api.send(api.request(path).timeout(Duration.ofMillis(BACKUP_STALL_MS.value())), new Cancellation());
+        if (response.statusCode() != 200) {
+            throw api.refusal(response);
+        }
+        try {
+            byte[] block = new byte[BLOCK_BYTES];
+            for (int count = read(api, response, block); count >= 0; count = read(api, response, block)) {
+                out.write(block, 0, count);
+            }
+        } finally {
+            ApiClient.abort(response);
+        }
+    }
+
+    private static int read(ApiClient api, HttpResponse<InputStream> response, byte[] block) {
+        Watchdog watchdog = new Watchdog(BACKUP_STALL_MS, () -> ApiClient.abort(response));
+        try (watchdog) {
+            return response.body().read(block);
+        } catch (IOException e) {
+            throw CommandFailure.failure("the backup is incomplete and was discarded: "
+                    + (watchdog.hasExpired()
+                            ? api.origin() + " has sent nothing for " + BACKUP_STALL_MS.value() / 1000 + " s"
+                            : "the connection to " + api.origin() + " broke; the server's log may say why"));
+        }
+    }
+}

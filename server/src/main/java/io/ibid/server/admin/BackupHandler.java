@@ -1,0 +1,144 @@
+package io.ibid.server.admin;
+
+import static io.ibid.core.threshold.ServerThreshold.RUNNING_BACKUPS;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.webserver.CloseConnectionException;
+import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.backup.BackupWriter;
+import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.server.audit.AuditLog;
+import io.ibid.server.database.Databases;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Role;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code GET /api/v5/backup}: streams a backup of the running databases. Runs in the connection's thread. */
+public final class BackupHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
+    private static final String ACTION = "backup.create";
+
+    private final Databases databases;
+    private final AuditLog audit;
+    private final AtomicInteger running = new AtomicInteger();
+
+    public BackupHandler(Databases databases, AuditLog audit) {
+        this.databases = databases;
+        this.audit = audit;
+    }
+
+    public void send(Exchange exchange) {
+        boolean isWholeServer = !hasOption(exchange, "scope", "database")
+                && exchange.principal().role().includes(Role.OPERATOR);
+        boolean hasInlineErrors = hasOption(exchange, "errors", "inline");
+        List<BackupSource> sources = new ArrayList<>();
+        try {
+            if (RUNNING_BACKUPS.isExceededBy(running.incrementAndGet())) {
+                throw new Failure(
+                                503,
+                                "http/unavailable",
+                                "the server is already sending " + RUNNING_BACKUPS.value()
+                                        + " backups; try again when one has ended")
+                        .with("Retry-After", "60")
+                        .refusal();
+            }
+            if (isWholeServer) {
+                databases.whileUnchanged(() -> holdAll(sources));
+            } else {
+                sources.add(exchange.database().open().backupSource());
+            }
+            stream(exchange, sources, hasInlineErrors);
+        } finally {
+            running.decrementAndGet();
+            sources.forEach(BackupSource::close);
+        }
+    }
+
+    /** Whether the query has the parameter, which takes only one value. */
+    private static boolean hasOption(Exchange exchange, String name, String only) {
+        String value = exchange.request().query().first(name).orElse(null);
+        if (value != null && !value.equals(only)) {
+            throw new Failure(
+                            400,
+                            "http/bad-request",
+                            "the parameter " + name + " can only be " + only + ", not " + value)
+                    .refusal();
+        }
+        return value != null;
+    }
+
+    private void holdAll(List<BackupSource> sources) {
+        Set<String> unavailable = databases.unavailable().keySet();
+        if (!unavailable.isEmpty()) {
+            throw new Failure(
+                            503,
+                            "http/unavailable",
+                            "cannot back up all databases, because " + String.join(", ", unavailable)
+                                    + " could not be opened; repair or drop it, or back up each of the others with --database")
+                    .refusal();
+        }
+        sources.add(databases.main().open().backupSource());
+        for (HostedDatabase database : databases.all()) {
+            if (!database.equals(databases.main())) {
+                sources.add(database.open().backupSource());
+            }
+        }
+    }
+
+    /**
+     * The status is sent first, so a later failure can only end the body with its message. The connection is then broken, which every HTTP
+     * client notices, but which may cost the message.
+     *
+     * @param hasInlineErrors whether the client verifies the backup, and would rather get the message in a complete response
+     */
+    private void stream(Exchange exchange, List<BackupSource> sources, boolean hasInlineErrors) {
+        ServerResponse response = exchange.response();
+        response.header(HeaderNames.CONTENT_TYPE, "application/zip");
+        response.header(HeaderNames.CACHE_CONTROL, "no-store");
+        response.header(HeaderNames.create("X-Accel-Buffering"), "no"); // keeps nginx from writing it to its disk
+        if (exchange.isHead()) {
+            response.send();
+            return;
+        }
+        OutputStream body = new BackupOutput(response.outputStream(), exchange.principal());
+        try {
+            try {
+                audit.record(exchange, ACTION, details(BackupWriter.write(sources, body)));
+            } catch (IbidException e) {
+                recordFailure(exchange, e);
+                if (!hasInlineErrors) {
+                    throw new CloseConnectionException("the backup failed", e);
+                }
+            }
+            body.close();
+        } catch (IOException e) {
+            recordFailure(exchange, e);
+            throw new CloseConnectionException("the backup was not sent completely", e);
+        }
+    }
+
+    private static Value.Struct details(Manifest manifest) {
+        Value.Struct.Builder commits = Value.Struct.builder();
+        manifest.databases().forEach(database -> commits.put(database.id(), Value.of(database.commit())));
+        return Value.Struct.builder().put("commits", commits.build()).build();
+    }
+
+    /** An incomplete backup is audited too: the client may have received keys and documents. */
+    private void recordFailure(Exchange exchange, Exception cause) {
+        String reason = String.valueOf(cause.getMessage());
+        LOG.warn("A backup for {} was not completed: {}", exchange.principal().name(), reason);
+        audit.recordFailure(exchange, ACTION, reason);
+    }
+}

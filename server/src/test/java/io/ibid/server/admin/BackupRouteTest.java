@@ -1,0 +1,95 @@
+package io.ibid.server.admin;
+
+import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
+import static io.ibid.core.threshold.ServerThreshold.RUNNING_BACKUPS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.server.RawConnection;
+import io.ibid.server.RealServer;
+import java.io.ByteArrayInputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+public final class BackupRouteTest {
+    private static final String PATH = "/api/v5/backup";
+    private static final String GET =
+            "GET " + PATH + " HTTP/1.1\r\nHost: a\r\nAuthorization: " + RealServer.KEY + "\r\n\r\n";
+
+    /** More than the buffers of a loopback connection hold. */
+    private static final int LARGE_BYTES = 16 << 20;
+
+    @TempDir
+    private Path directory;
+
+    private static AttachmentId attach(RealServer server, int bytes) {
+        try (HeldContent content = server.database.attachments().add(new ByteArrayInputStream(new byte[bytes]))) {
+            return content.id();
+        }
+    }
+
+    private static int status(RealServer server) {
+        return server.send("HEAD", PATH, RealServer.KEY, null).statusCode();
+    }
+
+    private static void awaitFreeSlot(RealServer server) throws InterruptedException {
+        while (status(server) != 200) {
+            Thread.sleep(20);
+        }
+    }
+
+    /** Run by the test of the server's thresholds. */
+    public static void clientsThatVanishOrStallGiveUpTheirSlot(Path data, Tuning tuning) throws Exception {
+        Tuning oneSlot = tuning.with(RUNNING_BACKUPS, 1);
+        try (RealServer server = new RealServer(data)) {
+            attach(server, LARGE_BYTES);
+            try (Tuning.Scope scope = oneSlot.install()) {
+                try (RawConnection vanishing = new RawConnection(server.http.port())) {
+                    assertThat(vanishing.send(GET).read(12)).endsWith("200");
+                    assertThat(status(server)).isEqualTo(503);
+                    assertThat(server.execute("INSERT INTO c DOCUMENTS ({'_id': 1})")
+                                    .statusCode())
+                            .isEqualTo(200);
+                }
+                awaitFreeSlot(server);
+            }
+            try (Tuning.Scope scope = oneSlot.with(BACKUP_STALL_MS, 300).install();
+                    RawConnection stalled = new RawConnection(server.http.port())) {
+                assertThat(stalled.send(GET).read(12)).endsWith("200");
+                awaitFreeSlot(server);
+            }
+        }
+    }
+
+    @Test
+    void a_failure_breaks_the_response_so_that_a_plain_client_notices() throws Exception {
+        try (RealServer server = new RealServer(directory)) {
+            Files.delete(server.database.directory().resolve("ditto_attachments/" + attach(server, 300_000)));
+            assertThatThrownBy(() -> server.send("GET", PATH, RealServer.KEY, null))
+                    .isInstanceOf(UncheckedIOException.class);
+            assertThat(server.send("GET", PATH + "?scope=all", RealServer.KEY, null)
+                            .statusCode())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void a_server_stops_while_a_client_stalls() throws Exception {
+        RealServer server = new RealServer(directory);
+        try (RawConnection stalled = new RawConnection(server.http.port())) {
+            try (server) {
+                attach(server, LARGE_BYTES);
+                assertThat(stalled.send(GET).read(12)).endsWith("200");
+            }
+            new RealServer(directory).close();
+        }
+    }
+}
