@@ -294,6 +294,25 @@ class ChannelThresholdTest {
         }
     }
 
+    @Test
+    void a_search_for_a_readable_reference_ends_at_its_limit() {
+        try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_SEARCHED_REFERENCES, 3)) {
+            new AttachmentPermissionTest().a_device_names_its_document_among_many_of_other_shops();
+        }
+    }
+
+    // ---- limits of revocations
+
+    @Test
+    void revocations_are_paced_and_bounded() {
+        Tuning tuning = Tuning.production()
+                .with(ChannelThreshold.REVOCATION_LIST_BYTES, 1_500)
+                .with(ChannelThreshold.REVOCATION_LINK_QUEUE_BYTES, 100);
+        try (Tuning.Scope scope = install(tuning)) {
+            new GrantTest().peers_that_meet_late_exchange_all_revocations_up_to_the_limit();
+        }
+    }
+
     // ---- limits of presence
 
     @Test

@@ -3,7 +3,10 @@ package io.ibid.core.attachment;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.store.record.AttachmentId;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, and its responses to {@link Fetches}. Loop only. */
@@ -15,6 +18,9 @@ final class AttachmentPeer implements SideChannel.Handler {
     private @Nullable AttachmentSender sender;
 
     private long lastDataMs = Long.MIN_VALUE;
+
+    /** The running fetches that the remote peer was told of. */
+    private Set<AttachmentId> wanted = Collections.emptySet();
 
     AttachmentPeer(ChannelLink link, Fetches fetches, Inventory inventory) {
         this.link = link;
@@ -39,6 +45,25 @@ final class AttachmentPeer implements SideChannel.Handler {
         link.send(BlobCodec.frame(message));
     }
 
+    ChannelLink link() {
+        return link;
+    }
+
+    void want(BlobMessage.Want want) {
+        if (wanted.isEmpty()) {
+            wanted = new TreeSet<>();
+        }
+        wanted.add(want.id());
+        send(want);
+    }
+
+    /** Withdraws a WANT. A remote peer that got none must not learn the id. */
+    void drop(AttachmentId id) {
+        if (wanted.remove(id)) {
+            send(new BlobMessage.Drop(id));
+        }
+    }
+
     void reportFault(String what) {
         link.reportFault(what);
     }
@@ -56,6 +81,8 @@ final class AttachmentPeer implements SideChannel.Handler {
                 case BlobMessage.Have have -> fetches.on(this, have);
                 case BlobMessage.Hashes hashes -> receiveData(hashes);
                 case BlobMessage.Data data -> receiveData(data);
+                case BlobMessage.AskVouch ask -> fetches.sharing.on(this, ask);
+                case BlobMessage.Vouch vouch -> fetches.sharing.on(this, vouch);
             }
         }
     }

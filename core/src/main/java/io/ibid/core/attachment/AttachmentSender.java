@@ -91,13 +91,17 @@ final class AttachmentSender {
     void on(BlobMessage.Want message) {
         AttachmentId id = message.id();
         boolean isHere = inventory.content(id) != null;
-        if (!inventory.mayHave(link, id, message.reference()) || !makeRoomFor(id, isHere)) {
+        Sharing.Verdict verdict = fetches.sharing.judge(link, id, message.reference());
+        if (verdict == Sharing.Verdict.DENIED || !makeRoomFor(id, isHere)) {
             wants.remove(id);
             send(new BlobMessage.None(id));
             return;
         }
         wants.put(id, new Want(message.ttl(), message.reference(), isHere, now()));
         announce(id);
+        if (verdict == Sharing.Verdict.UNCONFIRMED && isHere && message.reference() != null) {
+            fetches.confirm(id, message.reference());
+        }
         if (message.ttl() > 0 && !isHere) {
             fetches.relay(id, message.ttl() - 1);
         }
@@ -137,7 +141,7 @@ final class AttachmentSender {
 
     /** Says what is here of a content, if the remote peer wants it. */
     void announce(AttachmentId id) {
-        if (wants.containsKey(id)) {
+        if (link.grant().permissions().readsEverything() ? wants.containsKey(id) : isAllowed(id)) {
             Content content = inventory.content(id);
             BlobMessage.Have part = content == null ? fetches.have(id) : null;
             if (content != null) {
@@ -146,6 +150,12 @@ final class AttachmentSender {
                 send(part == null ? new BlobMessage.None(id) : part);
             }
         }
+    }
+
+    /** Whether the remote peer wants the content, and may have it now. */
+    private boolean isAllowed(AttachmentId id) {
+        Want want = wants.get(id);
+        return want != null && fetches.sharing.judge(link, id, want.reference()) == Sharing.Verdict.ALLOWED;
     }
 
     void on(BlobMessage.AskHashes ask) {
@@ -236,8 +246,7 @@ final class AttachmentSender {
         if (known == null
                 || !known.id().equals(id)
                 || ChannelThreshold.ATTACHMENT_ACCESS_CACHE_MS.isExceededBy(now() - known.atMs())) {
-            Want want = wants.get(id);
-            boolean isServed = want != null && inventory.mayHave(link, id, want.reference());
+            boolean isServed = isAllowed(id);
             known = new Served(
                     id, now(), isServed ? inventory.content(id) : null, isServed ? fetches.landing(id) : null);
             served = known;

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -9,8 +10,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,20 +28,21 @@ public final class Attachments implements SideChannel {
     private final Pins pins = new Pins();
     private final Fetches fetches;
     private final Collector collector;
+    private boolean keepsEverything = true;
 
     /**
      * Deletes the files that no row knows, which an earlier process has left. Blocks; before the loop runs.
      *
      * @param published the newest durable state; each call's result is closed here
-     * @param checksPermissions whether a content goes to those only who may read a document with it
+     * @param checksPermissions whether every remote peer must name the document in which it has found the token
      */
     public Attachments(
             Env env, BlobTable table, Supplier<Published> published, Writer writer, BooleanSupplier checksPermissions) {
         this.env = env;
         this.table = table;
         this.writer = writer;
-        this.inventory = new Inventory(env, table, published, checksPermissions);
-        this.fetches = new Fetches(inventory, writer, pins);
+        this.inventory = new Inventory(env, table, published);
+        this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions);
         this.collector = new Collector(inventory, published, writer, pins, fetches);
         env.blobs().retain(name -> is(name, true), name -> is(name, false));
     }
@@ -51,6 +55,7 @@ public final class Attachments implements SideChannel {
 
     /** From now on what nobody needs is forgotten. A server keeps everything: a device that is away may still have the token. */
     public void collect() {
+        keepsEverything = false;
         collector.start();
     }
 
@@ -135,6 +140,27 @@ public final class Attachments implements SideChannel {
         return content;
     }
 
+    /**
+     * Records that a restricted credential has supplied a content that is pinned here, so that it may write tokens for it.
+     *
+     * @param done called with null once that is durable, or with the failure
+     */
+    public void recordUpload(AttachmentId id, Permissions uploader, Consumer<@Nullable Throwable> done) {
+        writer.submit(
+                head -> head.localState(List.of(ReferenceTrust.upload(id, uploader))),
+                decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+    }
+
+    /** Asks the remote peers to vouch for the unconfirmed references to a content that is here. A fetch asks by itself. */
+    public void confirm(AttachmentId id) {
+        fetches.confirm(id);
+    }
+
+    /** Deletes a content at once, unless it is held or a document refers to it. */
+    public void discard(AttachmentId id) {
+        collector.discard(id);
+    }
+
     /** One more holder of a content that is pinned already. */
     public void pin(AttachmentId id) {
         pins.add(id);
@@ -177,7 +203,12 @@ public final class Attachments implements SideChannel {
 
     @Override
     public Handler open(ChannelLink link) {
-        return fetches.connected(link);
+        AttachmentPeer peer = fetches.connected(link);
+        // On a device, most unconfirmed references are to contents that it will never fetch.
+        if (keepsEverything && link.usesLogins()) {
+            fetches.sharing.askToVouchForAll(peer);
+        }
+        return peer;
     }
 
     /** The database closes: what is in flight fails with this. */

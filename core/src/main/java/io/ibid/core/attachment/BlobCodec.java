@@ -34,6 +34,8 @@ final class BlobCodec {
     private static final int HASHES = 6;
     private static final int ASK = 7;
     private static final int DATA = 8;
+    private static final int ASK_VOUCH = 192;
+    private static final int VOUCH = 193;
 
     private BlobCodec() {}
 
@@ -44,8 +46,7 @@ final class BlobCodec {
             case BlobMessage.Want want -> {
                 start(out, WANT, want.id()).u8(want.ttl()).u8(want.reference() == null ? 0 : 1);
                 if (want.reference() != null) {
-                    out.text(want.reference().collection())
-                            .blob(want.reference().id().bytes());
+                    reference(out, want.reference());
                 }
             }
             case BlobMessage.Drop drop -> start(out, DROP, drop.id());
@@ -68,6 +69,16 @@ final class BlobCodec {
                 start(out, ASK, ask.id())
                         .varint(ask.chunks().from())
                         .varint(ask.chunks().count());
+            case BlobMessage.AskVouch ask ->
+                out.u8(ASK_VOUCH)
+                        .blob(reference(new ByteWriter().bytes(ask.id().bytes()), ask.document())
+                                .toByteArray());
+            case BlobMessage.Vouch vouch ->
+                out.u8(VOUCH)
+                        .blob(reference(new ByteWriter().bytes(vouch.id().bytes()), vouch.document())
+                                .varint(vouch.length())
+                                .blob(vouch.root())
+                                .toByteArray());
             case BlobMessage.Data data -> {
                 return data(data, 0, data.length());
             }
@@ -96,6 +107,10 @@ final class BlobCodec {
         return out.u8(type).bytes(id.bytes());
     }
 
+    private static ByteWriter reference(ByteWriter out, DocumentKey document) {
+        return out.text(document.collection()).blob(document.id().bytes());
+    }
+
     private static void ranges(ByteWriter out, List<BlobMessage.Range> ranges) {
         out.varint(ranges.size());
         int end = 0;
@@ -112,7 +127,9 @@ final class BlobCodec {
         try {
             while (in.remaining() > 0) {
                 int type = in.u8();
-                if (type >= SKIPPABLE_FROM) {
+                if (type == ASK_VOUCH || type == VOUCH) {
+                    messages.add(vouching(type, new ByteReader(in.blob())));
+                } else if (type >= SKIPPABLE_FROM) {
                     in.skip(in.count(1));
                 } else {
                     messages.add(message(type, in, frame));
@@ -122,6 +139,14 @@ final class BlobCodec {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
         return messages;
+    }
+
+    private static BlobMessage vouching(int type, ByteReader in) {
+        AttachmentId id = AttachmentId.of(in.bytes(AttachmentId.LENGTH));
+        DocumentKey document = reference(in);
+        return type == ASK_VOUCH
+                ? new BlobMessage.AskVouch(id, document)
+                : new BlobMessage.Vouch(id, document, in.varint(), blob(in, TreeHash.BYTES));
     }
 
     private static BlobMessage message(int type, ByteReader in, byte[] frame) {

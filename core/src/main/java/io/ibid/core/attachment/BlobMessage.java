@@ -59,6 +59,17 @@ sealed interface BlobMessage {
     @SuppressWarnings("ArrayRecordComponent")
     record Data(AttachmentId id, int chunk, int offset, byte[] array, int from, int length) implements BlobMessage {}
 
+    /** Asks whether the document's reference to the content is confirmed at the receiver. There is no negative response. */
+    record AskVouch(AttachmentId id, DocumentKey document) implements BlobMessage {}
+
+    /**
+     * The document's reference to the content is confirmed at the sender.
+     *
+     * @param root proves, with the length, that the sender has access to the content; empty if it has none of it
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Vouch(AttachmentId id, DocumentKey document, long length, byte[] root) implements BlobMessage {}
+
     /** Chunks one after the other; at least one. */
     record Range(int from, int count) {}
 }

@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -126,6 +127,14 @@ final class Collector {
         }
     }
 
+    /** Forgets the content without the usual grace, unless it is held or a document refers to it. */
+    void discard(AttachmentId id) {
+        BlobTable.Head head = inventory.table.head(id);
+        if (head != null && !isHeld(id)) {
+            forget(new Candidate(id, head, false));
+        }
+    }
+
     private boolean isHeld(AttachmentId id) {
         return pins.holds(id) || fetches.isRunning(id) || leaving.containsKey(id);
     }
@@ -142,7 +151,9 @@ final class Collector {
                         return Change.NOTHING;
                     }
                     isForgotten[0] = true;
-                    return head.beside(BlobTable.removal(id, pages));
+                    List<SidePut> removals = new ArrayList<>(BlobTable.removal(id, pages));
+                    removals.addAll(head.uploadRemovals(id));
+                    return head.beside(removals);
                 },
                 decided -> {
                     if (isForgotten[0] && inventory.table.head(id) == null) {

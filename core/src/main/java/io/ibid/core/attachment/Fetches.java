@@ -9,7 +9,9 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -32,6 +36,7 @@ final class Fetches {
     private static final int TICKS_TO_ASK_AGAIN = 5;
 
     final Inventory inventory;
+    final Sharing sharing;
     private final Writer writer;
     private final Pins pins;
     private final SortedMap<AttachmentId, Fetch> byId = new TreeMap<>();
@@ -44,7 +49,13 @@ final class Fetches {
     private int ticks;
     private Timers.@Nullable Timer ticking;
 
-    Fetches(Inventory inventory, Writer writer, Pins pins) {
+    Fetches(
+            Inventory inventory,
+            Supplier<Published> published,
+            Writer writer,
+            Pins pins,
+            BooleanSupplier checksPermissions) {
+        this.sharing = new Sharing(this, published, writer, checksPermissions);
         this.inventory = inventory;
         this.writer = writer;
         this.pins = pins;
@@ -69,7 +80,20 @@ final class Fetches {
     }
 
     private void want(AttachmentPeer peer, Fetch fetch) {
-        peer.send(new BlobMessage.Want(fetch.id, fetch.ttl, inventory.reference(fetch.id)));
+        BlobMessage.Want want = sharing.want(peer.link(), fetch.id, fetch.ttl);
+        if (want != null) {
+            peer.want(want);
+        }
+    }
+
+    /** Asks all remote peers to vouch for the unconfirmed references to the content. */
+    void confirm(AttachmentId id) {
+        sharing.askToVouch(peers, id);
+    }
+
+    /** Likewise, for the reference of one document. */
+    void confirm(AttachmentId id, DocumentKey document) {
+        sharing.askToVouch(peers, id, document);
     }
 
     /** What is here of the content has changed. */
@@ -152,7 +176,12 @@ final class Fetches {
         if (fetch != null) {
             switch (message) {
                 case BlobMessage.None none -> fetch.on(peer, none);
-                case BlobMessage.Have have -> fetch.on(peer, have);
+                case BlobMessage.Have have -> {
+                    if (peer.link().usesLogins()) {
+                        sharing.askToVouch(List.of(peer), have.id());
+                    }
+                    fetch.on(peer, have);
+                }
                 case BlobMessage.Hashes hashes -> fetch.on(peer, hashes);
                 case BlobMessage.Data data -> fetch.on(peer, data);
                 default -> throw new AssertionError(message);
@@ -242,7 +271,7 @@ final class Fetches {
     void end(Fetch fetch) {
         byId.remove(fetch.id, fetch);
         fetch.end();
-        peers.forEach(peer -> peer.send(new BlobMessage.Drop(fetch.id)));
+        peers.forEach(peer -> peer.drop(fetch.id));
     }
 
     void fail(Fetch fetch, Throwable cause) {
@@ -268,7 +297,7 @@ final class Fetches {
                     return;
                 }
                 byId.remove(fetch.id, fetch);
-                peers.forEach(peer -> peer.send(new BlobMessage.Drop(fetch.id)));
+                peers.forEach(peer -> peer.drop(fetch.id));
                 announce(fetch.id);
                 arrived(fetch.id, fetch.listeners());
             });

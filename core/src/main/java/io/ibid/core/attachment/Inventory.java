@@ -1,33 +1,29 @@
 package io.ibid.core.attachment;
 
-import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is here, and who may have it. Loop only, but for what says otherwise. */
+/** The contents that are here. Loop only, but for what says otherwise. */
 final class Inventory {
 
     final Env env;
     final BlobTable table;
     private final Supplier<Published> published;
-    private final BooleanSupplier checksPermissions;
+
     private final SequencedMap<AttachmentId, byte[]> nodesById = new LinkedHashMap<>();
 
-    Inventory(Env env, BlobTable table, Supplier<Published> published, BooleanSupplier checksPermissions) {
+    Inventory(Env env, BlobTable table, Supplier<Published> published) {
         this.env = env;
         this.table = table;
         this.published = published;
-        this.checksPermissions = checksPermissions;
     }
 
     Blobs blobs() {
@@ -44,31 +40,6 @@ final class Inventory {
     boolean isReferenced(AttachmentId id) {
         try (Published now = published.get()) {
             return now.isReferenced(id);
-        }
-    }
-
-    /** Some document with a token of the content. */
-    @Nullable
-    DocumentKey reference(AttachmentId id) {
-        try (Published now = published.get()) {
-            return now.reference(id, collection -> true);
-        }
-    }
-
-    /**
-     * Whether the remote peer may have the content. What no document here refers to, nobody gets: otherwise ids could be guessed, and what was
-     * deleted would go on spreading. Where permissions are checked, the remote peer names a document that it has the token from, which
-     * it must be allowed to read; else it is enough that some document with the token is not kept from it by its sync scope.
-     */
-    boolean mayHave(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
-        try (Published now = published.get()) {
-            if (checksPermissions.getAsBoolean()) {
-                return named != null
-                        && link.isInScope(named.collection())
-                        && link.mayRead(named)
-                        && now.refersTo(named, id);
-            }
-            return now.reference(id, link::isInScope) != null;
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid.core.channel;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 
 /** The link to one remote peer, as the side channels see it. Loop only. */
 public interface ChannelLink {
@@ -37,6 +38,12 @@ public interface ChannelLink {
 
     /** Whether the remote peer may read the document. */
     boolean mayRead(DocumentKey key);
+
+    /** Whether the remote peer may change the document. */
+    boolean mayWrite(DocumentKey key);
+
+    /** The store that the remote peer's changes come from. */
+    StoreId storeId();
 
     /** Records a fault of the remote peer that does not end the session. The peer's status shows it as the last error. */
     void reportFault(String description);

@@ -18,12 +18,6 @@ import io.ibid.core.threshold.StoreThreshold;
 public record DatabaseConfig(StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync) {
     private static final long HOUR_MS = 3_600_000;
 
-    /** For {@code DatabaseOptions}, which still passes {@code Access.ALL}. */
-    public DatabaseConfig(
-            StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync, boolean unused) {
-        this(identity, ablation, parameters, sync);
-    }
-
     /** How many hours the settings say that tombstones are kept; 0 for ever. */
     static long tombstoneHours(ParameterValues values) {
         return values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0;

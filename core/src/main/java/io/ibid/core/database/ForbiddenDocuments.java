@@ -195,6 +195,7 @@ final class ForbiddenDocuments {
                     log.info(
                             "Evicted {} documents that this device is no longer permitted to hold",
                             findings.evictable.size());
+                    findings.attachments.forEach(database.attachments()::discard);
                     scan();
                 }
             });

@@ -45,6 +45,9 @@ public enum ChannelThreshold implements Threshold {
 
     // ---- serving attachments
 
+    /** References that one search reads on the loop, for one that a restricted peer may read or vouch for. */
+    ATTACHMENT_SEARCHED_REFERENCES(Range.limit(1_000)),
+
     /** Attachments that are remembered as wanted by one peer. */
     ATTACHMENT_PEER_WANTS(Range.limit(1_000)),
     /** The time after which a want that the peer has not renewed expires. */

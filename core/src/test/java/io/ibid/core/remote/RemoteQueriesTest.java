@@ -8,6 +8,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
@@ -50,6 +51,16 @@ class RemoteQueriesTest {
         @Override
         public Grant grant() {
             return Grant.unrestricted(isServer);
+        }
+
+        @Override
+        public boolean mayWrite(DocumentKey key) {
+            return true;
+        }
+
+        @Override
+        public StoreId storeId() {
+            return new StoreId(0, 1);
         }
 
         @Override

@@ -13,6 +13,8 @@ import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
@@ -24,6 +26,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +70,9 @@ public final class Apply {
         this.change = change;
         this.writer = new RecordWriter(base.names(), base.ablation());
         this.knownActors = base.names().actors.size();
-        this.tables = new TableWriter(base, batch, commit, change.node(), actor);
+        boolean trustsReferences =
+                !(change instanceof Change.Unit unit) || unit.unit().reception().trustsReferences();
+        this.tables = new TableWriter(base, batch, commit, change.node(), actor, trustsReferences);
         this.retained = new RetainedWriter(base, batch, commit);
         this.purgeRecords = new PurgeRecords(base);
     }
@@ -175,6 +180,8 @@ public final class Apply {
             }
             case Change.Release(DocumentKey key) -> {
                 if (retained.release(key) && base.record(key) == null) {
+                    ReferenceTrust.write(
+                            base, batch, key, References.of(retained.get(key)), Collections.emptySet(), true);
                     evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
                 }
             }

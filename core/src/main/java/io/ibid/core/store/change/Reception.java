@@ -43,6 +43,11 @@ public interface Reception {
         return false;
     }
 
+    /** Whether the references to attachments that the supplier adds need no confirmation. */
+    default boolean trustsReferences() {
+        return true;
+    }
+
     /** Which documents of the collection the subscriptions select. */
     Interest interest(String collection);
 

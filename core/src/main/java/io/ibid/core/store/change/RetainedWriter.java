@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Size;
@@ -41,7 +42,9 @@ final class RetainedWriter {
         byte[] value = copy.at(commit);
         batch.put(stored, value);
         batch.put(RetainedKeys.order(commit, collection, key.id()), new byte[0]);
-        replaced(key, before.get(key), Record.read(base.names(), base.ablation(), stored, key, value));
+        Record now = Record.read(base.names(), base.ablation(), stored, key, value);
+        replaced(key, before.get(key), now);
+        ReferenceTrust.retain(base, batch, now);
     }
 
     /** Drops the document's copy, and returns whether there was one. */
@@ -63,7 +66,8 @@ final class RetainedWriter {
             size = size.minus(Size.of(old));
         }
         changedSizes.put(key.collection(), now == null ? size : size.plus(Size.of(now)));
-        References.write(batch, id -> RetainedKeys.reference(id, collection, key.id()), old, now);
+        References.write(
+                batch, id -> RetainedKeys.reference(id, collection, key.id()), References.of(old), References.of(now));
     }
 
     private int number(DocumentKey key) {

@@ -9,9 +9,12 @@ import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
@@ -20,6 +23,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,13 +42,16 @@ final class TableWriter {
     private final NodeEffects node;
     private final Actor actor;
     private final IndexTable indexes;
+    private final boolean trustsReferences;
     private final TreeSet<String> collections = new TreeSet<>();
     private final TreeMap<Integer, long[]> countChanges = new TreeMap<>();
     private final TreeMap<Integer, Long> reaped = new TreeMap<>();
     private Metadata.Identity identity;
     private long evictions;
 
-    TableWriter(Image base, Batch batch, long commit, NodeEffects node, Actor actor) {
+    /** @param trustsReferences whether the references to attachments that the change adds are confirmed */
+    TableWriter(Image base, Batch batch, long commit, NodeEffects node, Actor actor, boolean trustsReferences) {
+        this.trustsReferences = trustsReferences;
         this.base = base;
         this.batch = batch;
         this.commit = commit;
@@ -103,10 +110,21 @@ final class TableWriter {
         batch.put(Keys.change(collection, commit, id), new ChangeValue(false, origin).encode());
         Record pending = base.pending(key, after);
         indexes.write(key.collection(), id, before, pending);
-        References.write(batch, collection, id, before, after.mayHaveTokens() ? pending : null);
+        references(collection, key, before, after.mayHaveTokens() ? pending : null);
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
         settleEviction(collection, id, before, stub, vv);
+    }
+
+    private void references(int collection, DocumentKey key, @Nullable Record before, @Nullable Record after) {
+        Set<AttachmentId> old = References.of(before);
+        Set<AttachmentId> now = References.of(after);
+        if (!old.isEmpty() || !now.isEmpty()) {
+            References.write(batch, collection, key.id(), old, now);
+            // An evicted document that comes back continues its retained copy.
+            Set<AttachmentId> known = before == null ? References.of(new RetainedDocuments(base).get(key)) : old;
+            ReferenceTrust.write(base, batch, key, known, now, trustsReferences);
+        }
     }
 
     private void expiry(int collection, DocumentId id, @Nullable Record before, Encoded after) {
@@ -163,7 +181,7 @@ final class TableWriter {
             batch.removeOnce(Keys.tombstone(record.tombstoneHour(), collection, id));
         }
         indexes.write(record.key().collection(), id, record, null);
-        References.write(batch, collection, id, record, null);
+        references(collection, record.key(), record, null);
         count(collection, record.flags(), 0);
     }
 

@@ -2,6 +2,7 @@ package io.ibid.core.store.check;
 
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -37,7 +38,8 @@ final class BlobCheck {
                         + image.head().commit());
         switch (key[1]) {
             case Keys.BLOB_HEAD -> BlobTable.Head.decode(in);
-            case Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT ->
+            case Keys.UNCONFIRMED -> ReferenceTrust.referenceOf(key);
+            case Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT, Keys.UPLOAD ->
                 check.expect(
                         image.snapshot().get(Keys.attachment(Keys.BLOB_HEAD, id)) != null,
                         TABLE,

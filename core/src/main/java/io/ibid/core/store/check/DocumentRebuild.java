@@ -17,6 +17,7 @@ import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,7 +75,10 @@ final class DocumentRebuild {
             batch.put(key, value);
             batch.put(RetainedKeys.order(copy.commit(), owner.collection, copy.id()), new byte[0]);
             References.write(
-                    batch, content -> RetainedKeys.reference(content, owner.collection, copy.id()), null, copy);
+                    batch,
+                    content -> RetainedKeys.reference(content, owner.collection, copy.id()),
+                    Collections.emptySet(),
+                    References.of(copy));
             retainedSizes.merge(owner.collection, Size.of(copy), Size::plus);
         }
     }
@@ -118,7 +122,7 @@ final class DocumentRebuild {
             batch.put(Keys.tombstone(record.tombstoneHour(), collection, id), new byte[0]);
         }
         new IndexTable(image.indexes(), batch).write(record.key().collection(), id, null, record);
-        References.write(batch, collection, id, null, record);
+        References.write(batch, collection, id, Collections.emptySet(), References.of(record));
         boolean exists = RecordFlags.has(record.flags(), RecordFlags.EXISTS);
         boolean isHusk = !exists && RecordFlags.has(record.flags(), RecordFlags.FIELDS);
         Metadata.Count count = counts.getOrDefault(collection, Metadata.Count.NONE);

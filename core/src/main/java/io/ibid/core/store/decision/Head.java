@@ -15,6 +15,7 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stubs;
@@ -116,6 +117,11 @@ public final class Head {
     /** Whether a document has a token of this content, be it in a value that is not shown. */
     public boolean isReferenced(AttachmentId id) {
         return References.exist(image(), id);
+    }
+
+    /** Forgets which restricted credentials have uploaded the content. */
+    public List<SidePut> uploadRemovals(AttachmentId id) {
+        return ReferenceTrust.uploadRemovals(image(), id);
     }
 
     /** The indexes, and how far they have come. */

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
@@ -25,9 +26,12 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
@@ -42,6 +46,7 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +72,7 @@ public final class Transaction implements Target {
     private @Nullable Source source;
     private int sidePutsAtSavepoint;
     private final Actor actor;
+    private Permissions author = Permissions.ALL;
     /** The store's epoch after this transaction. */
     private long nextEpoch;
 
@@ -107,6 +113,11 @@ public final class Transaction implements Target {
         retainer.rollback();
         sidePuts.subList(sidePutsAtSavepoint, sidePuts.size()).clear();
         warnings.clear();
+    }
+
+    /** Sets who writes from now on. A token that the author adds for a content that it may not have is marked as unconfirmed. */
+    public void setAuthor(Permissions permissions) {
+        author = permissions;
     }
 
     /** Writes a value in the batch of this transaction. */
@@ -367,6 +378,18 @@ public final class Transaction implements Target {
     private void written(Pending pending, VersionVector vv, Encoded encoded, String verb) {
         wrote(pending, encoded, vv);
         DocumentSize.check(pending.key.id(), encoded, settings, verb, warnings);
+        if (encoded.mayHaveTokens() && !author.readsEverything()) {
+            markUnbackedReferences(pending);
+        }
+    }
+
+    private void markUnbackedReferences(Pending pending) {
+        Set<AttachmentId> before = References.of(pending.base);
+        for (AttachmentId id : References.of(pending.record(image))) {
+            if (!before.contains(id) && !ReferenceTrust.mayRefer(image, author, id)) {
+                sidePuts.add(ReferenceTrust.mark(id, pending.key));
+            }
+        }
     }
 
     private void wrote(Pending pending, Encoded encoded, VersionVector vv) {

@@ -17,6 +17,7 @@ import io.ibid.core.value.Tag;
 import io.ibid.core.value.View;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -31,17 +32,15 @@ public final class References {
 
     private References() {}
 
-    /** A document takes the place of another; null is nothing. */
+    /** A document with these references takes the place of one with those. */
     public static void write(
-            Batch batch, int collection, DocumentId id, @Nullable Record before, @Nullable Record after) {
+            Batch batch, int collection, DocumentId id, Set<AttachmentId> before, Set<AttachmentId> after) {
         write(batch, content -> Keys.reference(content, collection, id), before, after);
     }
 
     /** Likewise, with the keys of another table. */
     public static void write(
-            Batch batch, Function<AttachmentId, byte[]> key, @Nullable Record before, @Nullable Record after) {
-        SortedSet<AttachmentId> old = of(before);
-        SortedSet<AttachmentId> now = of(after);
+            Batch batch, Function<AttachmentId, byte[]> key, Set<AttachmentId> old, Set<AttachmentId> now) {
         for (AttachmentId gone : old) {
             if (!now.contains(gone)) {
                 batch.removeOnce(key.apply(gone));
@@ -93,28 +92,31 @@ public final class References {
 
     /** Whether any document refers to the content. */
     public static boolean exist(Image image, AttachmentId id) {
-        return first(image, id, collection -> true) != null;
+        return first(image, id, collection -> true, document -> true) != null;
     }
 
     /**
-     * The first document in an accepted collection that refers to the content, be it only by its retained copy. Reads one row for each
+     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy. Reads one row for each
      * collection that it skips.
      */
-    public static @Nullable DocumentKey first(Image image, AttachmentId id, Predicate<String> collections) {
-        DocumentKey stored = first(image, Keys.attachment(Keys.REFERENCE, id), collections);
-        return stored == null ? first(image, RetainedKeys.references(id), collections) : stored;
+    public static @Nullable DocumentKey first(
+            Image image, AttachmentId id, Predicate<String> collections, Predicate<DocumentKey> documents) {
+        DocumentKey stored = first(image, Keys.attachment(Keys.REFERENCE, id), collections, documents);
+        return stored == null ? first(image, RetainedKeys.references(id), collections, documents) : stored;
     }
 
-    private static @Nullable DocumentKey first(Image image, byte[] prefix, Predicate<String> collections) {
+    private static @Nullable DocumentKey first(
+            Image image, byte[] prefix, Predicate<String> collections, Predicate<DocumentKey> documents) {
         try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
                 byte[] key = cursor.key();
                 DocumentKey document = image.documentKey(key, prefix.length);
-                if (collections.test(document.collection())) {
+                if (!collections.test(document.collection())) {
+                    cursor.seek(Keys.after(
+                            Arrays.copyOf(key, key.length - document.id().orderedKey().length)));
+                } else if (documents.test(document)) {
                     return document;
                 }
-                cursor.seek(
-                        Keys.after(Arrays.copyOf(key, key.length - document.id().orderedKey().length)));
             }
         }
         return null;

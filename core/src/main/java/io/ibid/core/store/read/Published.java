@@ -7,6 +7,7 @@ import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
@@ -14,8 +15,10 @@ import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -177,7 +180,16 @@ public final class Published implements AutoCloseable {
 
     /** Some document with a token of this content in one of the accepted collections; null if there is none. */
     public @Nullable DocumentKey reference(AttachmentId id, Predicate<String> collections) {
-        return References.first(image(), id, collections);
+        return References.first(image(), id, collections, document -> true);
+    }
+
+    /** The store whose unit brought the document's current version; null if it was changed here, or is not here. */
+    public @Nullable StoreId origin(DocumentKey key) {
+        Record record = record(key);
+        byte[] entry = record == null
+                ? null
+                : image.snapshot().get(Keys.change(image.collection(key.collection()), record.commit(), key.id()));
+        return entry == null ? null : ChangeValue.decode(new ByteReader(entry)).origin(image.names());
     }
 
     /** What is known of the partners so far, by device key. */

@@ -182,6 +182,8 @@ public final class Keys {
     public static final byte BLOB_CONTENT = 2;
     public static final byte BLOB_PRESENT = 3;
     public static final byte REFERENCE = 4;
+    public static final byte UNCONFIRMED = 5;
+    public static final byte UPLOAD = 6;
 
     /** What all keys of a kind begin with. */
     public static byte[] attachments(byte kind) {

@@ -19,8 +19,6 @@ import java.util.TreeMap;
  * <p>The questions about a document are safe on any thread; the rest is loop only.
  */
 public final class Access {
-    /** An argument that {@code DatabaseOptions} still passes, and that has no effect. */
-    public static final boolean ALL = true;
 
     private final PeerKey self;
     private final boolean isServer;

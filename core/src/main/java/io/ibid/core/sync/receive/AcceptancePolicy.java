@@ -65,6 +65,12 @@ final class AcceptancePolicy implements Reception {
         return resurrects;
     }
 
+    /** A peer that uses logins may relay what a restricted peer wrote. Any other that reads everything cannot be asked to vouch. */
+    @Override
+    public boolean trustsReferences() {
+        return !remote.usesLogins() && remote.grant().permissions().readsEverything();
+    }
+
     @Override
     public Interest interest(String collection) {
         if (isServer && DocumentKey.isUserCollection(collection)) {

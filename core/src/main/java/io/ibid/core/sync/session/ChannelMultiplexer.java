@@ -6,6 +6,7 @@ import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
@@ -118,6 +119,16 @@ final class ChannelMultiplexer {
         @Override
         public boolean mayRead(DocumentKey key) {
             return host.access().mayRead(peer, key);
+        }
+
+        @Override
+        public boolean mayWrite(DocumentKey key) {
+            return host.access().mayWrite(peer, key);
+        }
+
+        @Override
+        public StoreId storeId() {
+            return peer.storeId();
         }
 
         @Override

@@ -4,9 +4,12 @@ import io.ibid.core.attachment.Attachments;
 import io.ibid.core.attachment.Content;
 import io.ibid.core.attachment.FetchListener;
 import io.ibid.core.attachment.Upload;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
@@ -111,6 +114,33 @@ public final class AttachmentStore {
         }
     }
 
+    /** As {@link #add(InputStream)}, for a client with these permissions. Its tokens for the content then give readers access. */
+    public HeldContent add(InputStream in, Permissions uploader) {
+        HeldContent content = add(in);
+        try {
+            if (!uploader.readsEverything()) {
+                recordUpload(content.id(), uploader);
+            }
+            return content;
+        } catch (RuntimeException e) {
+            content.close();
+            throw e;
+        }
+    }
+
+    private void recordUpload(AttachmentId id, Permissions uploader) {
+        calls.enter(closed);
+        try {
+            Optional<Throwable> failure = await(done -> database.attachments()
+                    .recordUpload(id, uploader, cause -> done.complete(Optional.ofNullable(cause))));
+            if (failure.isPresent()) {
+                throw failed("Cannot store the attachment", failure.get());
+            }
+        } finally {
+            calls.exit();
+        }
+    }
+
     @SuppressWarnings("CollectionUndefinedEquality") // the futures are told apart by what they are
     private <T> T await(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> done = new CompletableFuture<>();
@@ -132,6 +162,16 @@ public final class AttachmentStore {
             return this.<Optional<Content>>await(done -> done.complete(
                             Optional.ofNullable(database.attachments().find(id))))
                     .map(this::held);
+        } finally {
+            calls.exit();
+        }
+    }
+
+    /** The content, if all of it is here and a client with these permissions may read it. */
+    public Optional<HeldContent> find(AttachmentId id, Permissions reader) {
+        calls.enter(closed);
+        try (Published now = database.published()) {
+            return ReferenceTrust.mayRead(now.image(), reader, id) ? find(id) : Optional.empty();
         } finally {
             calls.exit();
         }

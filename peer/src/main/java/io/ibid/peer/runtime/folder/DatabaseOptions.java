@@ -9,7 +9,6 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
@@ -126,6 +125,6 @@ public record DatabaseOptions(
                 values.get(Catalogue.STAGING_BYTES_MAX),
                 values.get(Catalogue.UNIT_BYTES_MAX),
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
-        return new DatabaseConfig(identity, Ablation.NONE, initial, sync, Access.ALL);
+        return new DatabaseConfig(identity, Ablation.NONE, initial, sync);
     }
 }

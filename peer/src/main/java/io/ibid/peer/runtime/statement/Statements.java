@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.statement;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.requests.Request;
@@ -74,7 +75,7 @@ public final class Statements {
         try {
             Statement statement = runs.prepare(request, text, how);
             StatementLimits limits = runs.limits(how, request);
-            return run(statement, arguments, limits, request, how.caller());
+            return run(statement, arguments, limits, request, how);
         } catch (Throwable e) {
             request.end(e);
             throw e;
@@ -82,12 +83,12 @@ public final class Statements {
     }
 
     private Execution run(
-            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, Caller caller) {
+            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, ExecuteOptions how) {
         return switch (statement.kind().needs()) {
             case SOURCE -> read(statement, arguments, limits, request);
-            case TARGET -> mutate(statement, arguments, limits, request);
+            case TARGET -> mutate(statement, arguments, how.permissions(), limits, request);
             case SETTINGS, SCHEMA, ADVISED_SCHEMA, PROCEDURES ->
-                administer(statement, arguments, limits, request, caller);
+                administer(statement, arguments, limits, request, how.caller());
         };
     }
 
@@ -106,9 +107,9 @@ public final class Statements {
             Statement statement = runs.prepare(request, text, how);
             StatementLimits limits = runs.limits(how, request);
             if (statement.kind().isMutation()) {
-                beginMutation(statement, arguments, limits, request, ended);
+                beginMutation(statement, arguments, how.permissions(), limits, request, ended);
             } else {
-                ended.accept(run(statement, arguments, limits, request, how.caller()), null);
+                ended.accept(run(statement, arguments, limits, request, how), null);
             }
         } catch (Throwable e) {
             request.end(e);
@@ -119,6 +120,7 @@ public final class Statements {
     private void beginMutation(
             Statement statement,
             Value.Struct arguments,
+            Permissions author,
             StatementLimits limits,
             Request request,
             BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
@@ -126,6 +128,7 @@ public final class Statements {
         calls.enter(closedError);
         Result[] result = new Result[1];
         Decision decision = decision(transaction -> {
+            transaction.setAuthor(author);
             result[0] = statement.execute(transaction, arguments, limits);
             return true;
         });
@@ -201,9 +204,11 @@ public final class Statements {
         }
     }
 
-    private Execution mutate(Statement statement, Value.Struct arguments, StatementLimits limits, Request request) {
+    private Execution mutate(
+            Statement statement, Value.Struct arguments, Permissions author, StatementLimits limits, Request request) {
         Result[] result = new Result[1];
         long commitId = write("A statement", null, transaction -> {
+            transaction.setAuthor(author);
             result[0] = statement.execute(transaction, arguments, limits);
             return true;
         });

@@ -62,6 +62,9 @@ public final class TransactionScope {
         Request request = runs.begin(statement, options);
         try {
             Statement prepared = runs.prepare(request, statement, options);
+            if (writing != null) {
+                writing.setAuthor(options.permissions());
+            }
             Result result = run(prepared, arguments, runs.limits(options, request));
             request.end(null);
             return result;

@@ -1,0 +1,199 @@
+package io.ibid.core.attachment;
+
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides which remote peer may have a content or learn of it, and confirms references with remote peers.
+ *
+ * <p>A <i>restricted</i> peer, one that may not read everything, gets a content only through a document that it may read and whose reference is
+ * confirmed ({@link ReferenceTrust}). A reference becomes confirmed when a remote peer vouches for it that has access to the content anyway. So
+ * trust spreads from the author of a token along with the content, and never starts at a peer that knows only the id. Loop only.
+ */
+final class Sharing {
+    private static final Logger log = Logs.of(Sharing.class);
+    private static final ChannelThreshold SEARCHED = ChannelThreshold.ATTACHMENT_SEARCHED_REFERENCES;
+
+    enum Verdict {
+        DENIED,
+        /** The remote peer may read a document with the token, but no such reference is confirmed yet. */
+        UNCONFIRMED,
+        ALLOWED
+    }
+
+    private final Fetches fetches;
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final BooleanSupplier checksPermissions;
+
+    /** Confirmed, while the removal of their marks is being written. */
+    private final Set<Reference> confirming = new TreeSet<>();
+
+    /** @param checksPermissions whether every remote peer must name the document in which it has found the token */
+    Sharing(Fetches fetches, Supplier<Published> published, Writer writer, BooleanSupplier checksPermissions) {
+        this.fetches = fetches;
+        this.published = published;
+        this.writer = writer;
+        this.checksPermissions = checksPermissions;
+    }
+
+    // ---- serving
+
+    /** A content that no document here refers to is denied to all: otherwise what was deleted would go on spreading. */
+    Verdict judge(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
+        try (Published now = published.get()) {
+            boolean isRequired = checksPermissions.getAsBoolean();
+            if (!isRestricted(link) && !isRequired) {
+                return now.reference(id, link::isInScope) == null ? Verdict.DENIED : Verdict.ALLOWED;
+            }
+            boolean isNamed = named != null && mayShare(link, named) && now.refersTo(named, id);
+            if (isRequired && !isNamed) {
+                return Verdict.DENIED;
+            }
+            if (!isRestricted(link)
+                    || (named != null && isNamed && isConfirmed(now, id, named))
+                    || search(now, id, key -> mayShare(link, key) && isConfirmed(now, id, key)) != null) {
+                return Verdict.ALLOWED;
+            }
+            return isNamed || search(now, id, key -> mayShare(link, key)) != null
+                    ? Verdict.UNCONFIRMED
+                    : Verdict.DENIED;
+        }
+    }
+
+    /** The WANT for a remote peer; null if that peer must not learn of the content. */
+    BlobMessage.@Nullable Want want(ChannelLink link, AttachmentId id, int ttl) {
+        try (Published now = published.get()) {
+            if (!isRestricted(link)) {
+                return new BlobMessage.Want(id, ttl, now.reference(id, collection -> true));
+            }
+            DocumentKey known = search(now, id, key -> knows(link, now, key));
+            return known == null ? null : new BlobMessage.Want(id, ttl, known);
+        }
+    }
+
+    private static boolean isRestricted(ChannelLink link) {
+        return !link.grant().permissions().readsEverything();
+    }
+
+    private static boolean mayShare(ChannelLink link, DocumentKey key) {
+        return link.isInScope(key.collection()) && link.mayRead(key);
+    }
+
+    /** Whether the remote peer may receive the document, or has sent its current version. */
+    private static boolean knows(ChannelLink link, Published now, DocumentKey key) {
+        return mayShare(link, key) || (link.mayWrite(key) && link.storeId().equals(now.origin(key)));
+    }
+
+    private boolean isConfirmed(Published now, AttachmentId id, DocumentKey key) {
+        return !ReferenceTrust.isUnconfirmed(now.image(), id, key) || confirming.contains(new Reference(id, key));
+    }
+
+    /** The first accepted document with the token; null also if there are too many others before it. */
+    private static @Nullable DocumentKey search(Published now, AttachmentId id, Predicate<DocumentKey> accepts) {
+        int[] seen = new int[1];
+        DocumentKey last = References.first(
+                now.image(), id, collection -> true, key -> accepts.test(key) || SEARCHED.isReachedBy(++seen[0]));
+        return last != null && accepts.test(last) ? last : null;
+    }
+
+    // ---- confirming
+
+    /** Asks the remote peers to vouch for the unconfirmed references to the content, each for the documents that it knows. */
+    void askToVouch(List<AttachmentPeer> peers, AttachmentId id) {
+        try (Published now = published.get()) {
+            ask(peers, now, ReferenceTrust.unconfirmed(now.image(), id, SEARCHED));
+        }
+    }
+
+    void askToVouch(List<AttachmentPeer> peers, AttachmentId id, DocumentKey document) {
+        try (Published now = published.get()) {
+            if (!isConfirmed(now, id, document)) {
+                ask(peers, now, List.of(new Reference(id, document)));
+            }
+        }
+    }
+
+    /** Asks a remote peer that has just connected about all contents that are here. */
+    void askToVouchForAll(AttachmentPeer peer) {
+        try (Published now = published.get()) {
+            ask(
+                    List.of(peer),
+                    now,
+                    ReferenceTrust.unconfirmed(now.image(), null, SEARCHED).stream()
+                            .filter(reference -> fetches.inventory.content(reference.id()) != null)
+                            .toList());
+        }
+    }
+
+    private static void ask(List<AttachmentPeer> peers, Published now, List<Reference> references) {
+        for (Reference reference : references) {
+            for (AttachmentPeer peer : peers) {
+                if (peer.link().usesLogins() && knows(peer.link(), now, reference.document())) {
+                    peer.send(new BlobMessage.AskVouch(reference.id(), reference.document()));
+                }
+            }
+        }
+    }
+
+    void on(AttachmentPeer peer, BlobMessage.AskVouch ask) {
+        AttachmentId id = ask.id();
+        DocumentKey document = ask.document();
+        try (Published now = published.get()) {
+            if (!mayShare(peer.link(), document) || !now.refersTo(document, id) || !isConfirmed(now, id, document)) {
+                return;
+            }
+        }
+        Content content = fetches.inventory.content(id);
+        Landing part = fetches.landing(id);
+        if (content != null) {
+            peer.send(new BlobMessage.Vouch(id, document, content.length(), content.root()));
+        } else if (part != null) {
+            peer.send(new BlobMessage.Vouch(id, document, part.shape.length(), part.root()));
+        } else {
+            peer.send(new BlobMessage.Vouch(id, document, 0, new byte[0]));
+        }
+    }
+
+    /** The id is a hash of the root, and a peer learns the root only where it may have the content. */
+    void on(AttachmentPeer peer, BlobMessage.Vouch vouch) {
+        AttachmentId id = vouch.id();
+        try (Published now = published.get()) {
+            boolean knowsRoot = vouch.root().length == TreeHash.BYTES
+                    && AttachmentId.ofContent(vouch.root(), vouch.length()).equals(id);
+            if (isConfirmed(now, id, vouch.document())
+                    || !knows(peer.link(), now, vouch.document())
+                    || !(knowsRoot
+                            || ReferenceTrust.mayRefer(
+                                    now.image(), peer.link().grant().permissions(), id))) {
+                return;
+            }
+        }
+        Reference reference = new Reference(id, vouch.document());
+        confirming.add(reference);
+        writer.submit(head -> head.localState(List.of(ReferenceTrust.confirmation(reference))), decided -> {
+            confirming.remove(reference);
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn("Cannot record that a reference to attachment {} is confirmed: {}", id, cause.getMessage());
+            }
+        });
+        fetches.announce(id);
+    }
+}

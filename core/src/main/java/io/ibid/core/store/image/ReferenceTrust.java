@@ -1,0 +1,161 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.Threshold;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Sha256;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which references to attachments are backed by their content. Anybody who knows an attachment's id can write a token for it, so a reference
+ * that a restricted writer may have added is marked as <i>unconfirmed</i>, and gives no restricted reader access until the mark is removed. A
+ * reference without a mark is confirmed. See docs/permissions.md. Stateless.
+ */
+public final class ReferenceTrust {
+    /** The value of a mark. Like a {@link SidePut}, it begins with a commit. */
+    private static final byte[] MARK = {0};
+
+    private ReferenceTrust() {}
+
+    /** A document's token for a content. */
+    public record Reference(AttachmentId id, DocumentKey document) implements Comparable<Reference> {
+        @Override
+        public int compareTo(Reference other) {
+            int byId = id.compareTo(other.id);
+            return byId != 0 ? byId : document.compareTo(other.document);
+        }
+    }
+
+    // ---- reading
+
+    public static boolean isUnconfirmed(Image image, AttachmentId id, DocumentKey document) {
+        return image.snapshot().get(markKey(id, document)) != null;
+    }
+
+    /** The first unconfirmed references to one content, or to any if the id is null. */
+    public static List<Reference> unconfirmed(Image image, @Nullable AttachmentId id, Threshold max) {
+        byte[] prefix = id == null ? Keys.attachments(Keys.UNCONFIRMED) : Keys.attachment(Keys.UNCONFIRMED, id);
+        List<Reference> found = new ArrayList<>();
+        try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+            while (!max.isReachedBy(found.size()) && cursor.next()) {
+                found.add(referenceOf(cursor.key()));
+            }
+        }
+        return found;
+    }
+
+    /** The reference that a mark's key names. */
+    public static Reference referenceOf(byte[] key) {
+        return Corruption.read(key, () -> {
+            ByteReader in = Keys.reader(key).skip(1 + AttachmentId.LENGTH);
+            return new Reference(BlobTable.idOf(key), new DocumentKey(in.text(), DocumentId.readOrderedKey(in)));
+        });
+    }
+
+    /** Whether the holder of these permissions may have the content: it reads everything, or a document with a confirmed reference. */
+    public static boolean mayRead(Image image, Permissions reader, AttachmentId id) {
+        return reader.readsEverything()
+                || References.first(
+                                image,
+                                id,
+                                reader::mayReadSome,
+                                key -> reader.mayRead(key.collection(), key.id()) && !isUnconfirmed(image, id, key))
+                        != null;
+    }
+
+    /** Whether a new reference by the holder of these permissions reveals nothing to it: it has uploaded the content, or may read it. */
+    public static boolean mayRefer(Image image, Permissions writer, AttachmentId id) {
+        return image.snapshot().get(uploadKey(id, writer)) != null || mayRead(image, writer, id);
+    }
+
+    // ---- writing
+
+    public static SidePut mark(AttachmentId id, DocumentKey document) {
+        return new SidePut(markKey(id, document), new byte[0]);
+    }
+
+    public static SidePut confirmation(Reference reference) {
+        return new SidePut(markKey(reference.id, reference.document), null);
+    }
+
+    /** Records that a holder of these permissions has supplied the content. */
+    public static SidePut upload(AttachmentId id, Permissions uploader) {
+        return new SidePut(uploadKey(id, uploader), new byte[0]);
+    }
+
+    /** Forgets who has supplied the content. */
+    public static List<SidePut> uploadRemovals(Image image, AttachmentId id) {
+        byte[] prefix = Keys.attachment(Keys.UPLOAD, id);
+        List<SidePut> removals = new ArrayList<>();
+        try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                removals.add(new SidePut(cursor.key(), null));
+            }
+        }
+        return removals;
+    }
+
+    /**
+     * Updates the marks of a document whose references change. One that stays keeps its state, whoever writes the document.
+     *
+     * @param isTrusted whether the new references are confirmed
+     */
+    public static void write(
+            Image base,
+            Batch batch,
+            DocumentKey document,
+            Set<AttachmentId> before,
+            Set<AttachmentId> after,
+            boolean isTrusted) {
+        for (AttachmentId id : before) {
+            if (!after.contains(id) && isUnconfirmed(base, id, document)) {
+                batch.remove(markKey(id, document));
+            }
+        }
+        for (AttachmentId id : after) {
+            if (!before.contains(id) && !isTrusted) {
+                batch.put(markKey(id, document), MARK);
+            } else if (!before.contains(id) && isUnconfirmed(base, id, document)) {
+                batch.remove(markKey(id, document)); // left by a transaction that added the token and removed it again
+            }
+        }
+    }
+
+    /** Keeps the marks of an evicted document for its retained copy. */
+    public static void retain(Image base, Batch batch, Record copy) {
+        for (AttachmentId id : References.of(copy)) {
+            if (isUnconfirmed(base, id, copy.key())) {
+                batch.put(markKey(id, copy.key()), MARK);
+            }
+        }
+    }
+
+    /** Has the collection's name, because a transaction marks a document before a new collection has a number. */
+    private static byte[] markKey(AttachmentId id, DocumentKey document) {
+        return new ByteWriter()
+                .bytes(Keys.attachment(Keys.UNCONFIRMED, id))
+                .text(document.collection())
+                .bytes(document.id().orderedKey())
+                .toByteArray();
+    }
+
+    private static byte[] uploadKey(AttachmentId id, Permissions uploader) {
+        return new ByteWriter()
+                .bytes(Keys.attachment(Keys.UPLOAD, id))
+                .bytes(Sha256.digest().digest(Cbor.encode(uploader.toValue())))
+                .toByteArray();
+    }
+}

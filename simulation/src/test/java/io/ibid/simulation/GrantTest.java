@@ -1,0 +1,249 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
+import static io.ibid.simulation.AttachmentLab.PHOTOS;
+import static io.ibid.simulation.AttachmentLab.bytes;
+import static io.ibid.simulation.Shops.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.database.Database;
+import io.ibid.core.env.Signatures;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What logins, their expiry and their revocation do to sync. */
+class GrantTest {
+    private final Shops shops = new Shops();
+    private final Lab lab = shops.lab;
+    private final SimulatedPeer server = shops.server;
+
+    @Test
+    void a_backfill_names_no_document_of_another_shop_in_its_checkpoints() {
+        lab.write(
+                server,
+                t -> IntStream.range(0, 300).forEach(i -> {
+                    Lab.insert(t, PHOTOS, "a/" + i, "text", "x".repeat(1_000));
+                    Lab.insert(t, PHOTOS, "b/secret" + i, "text", "secret");
+                }));
+        for (int i = 0; i < 300; i++) {
+            shops.put(server, (i % 2 == 0 ? "a/more" : "b/secret-more") + i, "y".repeat(1_000));
+        }
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        lab.run(3_000);
+        assertThat(text(device, "a/more298")).hasSize(1_000);
+        assertThat(shops.wasSent(device, "secret")).isFalse();
+    }
+
+    @Test
+    void fingerprints_and_estimates_cover_only_what_the_device_may_read() {
+        Lab plain = new Lab();
+        SimulatedPeer owner = plain.peer(true);
+        owner.guard(Shops.of("a"));
+        plain.start(owner, List.of());
+        plain.write(owner, t -> List.of("a/1", "b/1", "b/2").forEach(id -> Lab.insert(t, PHOTOS, id)));
+        SimulatedPeer device = plain.peer(false);
+        plain.start(device, List.of(), ALL_PHOTOS);
+        plain.write(device, t -> Lab.insert(t, PHOTOS, "a/2"));
+        Lab.process(device).database().sync().connect(owner.address());
+        plain.run(2_000);
+        List<Message> messages = plain.sent.stream()
+                .filter(sent -> sent.from().equals(owner.address()))
+                .flatMap(sent -> sent.messages().stream())
+                .toList();
+        assertThat(messages.stream()
+                        .filter(Message.ResumeOk.class::isInstance)
+                        .map(ok -> ((Message.ResumeOk) ok).documents()))
+                .containsExactly(0L, 1L);
+        assertThat(messages.stream()
+                        .filter(Message.Recon.class::isInstance)
+                        .map(recon -> ((Message.Recon) recon).step()))
+                .filteredOn(ReconStep.Open.class::isInstance)
+                .extracting(open -> ((ReconStep.Open) open).fingerprint().count())
+                .containsExactly(1L);
+    }
+
+    @Test
+    void a_refused_write_is_listed_and_kept_and_syncs_once_it_is_permitted() {
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        shops.put(device, "b/1", "mine");
+        shops.put(device, "a/1", "fine");
+        lab.run(60_000);
+        assertThat(text(server, "a/1")).isEqualTo("fine");
+        assertThat(text(server, "b/1")).isEqualTo("nothing");
+        assertThat(text(device, "b/1")).isEqualTo("mine");
+        assertThat(Shops.notSynced(device)).containsExactly("b/1 permissionDenied");
+
+        shops.logIn(device, Permissions.ALL);
+        lab.run(3_000);
+        assertThat(text(server, "b/1")).isEqualTo("mine");
+        assertThat(Shops.notSynced(device)).isEmpty();
+    }
+
+    @Test
+    void a_device_that_may_only_read_neither_changes_nor_deletes() {
+        SimulatedPeer owner = shops.device(Shops.of("a"), server);
+        SimulatedPeer reader = shops.device(SimulatedAuthority.permit(PHOTOS, "true", "false"), server, owner);
+        shops.put(owner, "a/1", "first");
+        shops.put(owner, "a/2", "second");
+        lab.run(2_000);
+        shops.put(reader, "a/1", "changed");
+        lab.write(reader, t -> Lab.delete(t, PHOTOS, "a/2"));
+        lab.run(10_000);
+        for (SimulatedPeer peer : List.of(server, owner)) {
+            assertThat(List.of(text(peer, "a/1"), text(peer, "a/2"))).containsExactly("first", "second");
+        }
+    }
+
+    @Test
+    void a_new_login_evicts_the_old_shop_and_backfills_the_new_one() {
+        shops.put(server, "a/1", "of a");
+        shops.put(server, "b/1", "of b");
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        Content photo = shops.attachments.share(device, "a/2", bytes(100));
+        lab.run(2_000);
+        assertThat(List.of(text(device, "a/1"), text(device, "b/1"))).containsExactly("of a", "nothing");
+
+        shops.logIn(device, SimulatedAuthority.permit(PHOTOS, Shops.rule("b"), "true"));
+        lab.run(3_000);
+        assertThat(List.of(text(device, "a/1"), text(device, "b/1"))).containsExactly("nothing", "of b");
+        assertThat(Lab.knows(device, PHOTOS, "a/2")).isFalse();
+        assertThat(Lab.knows(server, PHOTOS, "a/2")).isTrue();
+        assertThat(AttachmentLab.read(device, photo.id())).isNull();
+    }
+
+    @Test
+    void a_collection_that_was_not_listed_is_backfilled_once_it_is() {
+        shops.put(server, "a/1", "old");
+        SimulatedPeer device = shops.device(Permissions.NONE, server);
+        lab.run(3_000);
+        assertThat(text(device, "a/1")).isEqualTo("nothing");
+        shops.logIn(device, Permissions.ALL);
+        lab.run(3_000);
+        assertThat(text(device, "a/1")).isEqualTo("old");
+    }
+
+    @Test
+    void a_device_keeps_what_it_writes_but_may_not_read_across_restarts() {
+        SimulatedPeer sensor = shops.device(SimulatedAuthority.permit(PHOTOS, "false", "true"), server);
+        shops.put(sensor, "s/1", "reading");
+        lab.run(5_000);
+        sensor.die(false);
+        lab.start(sensor, List.of(server), ALL_PHOTOS);
+        lab.run(30_000);
+        assertThat(List.of(text(sensor, "s/1"), text(server, "s/1"))).containsOnly("reading");
+    }
+
+    @Test
+    void a_device_refuses_what_its_own_login_may_not_read_until_it_may() {
+        SimulatedPeer device = lab.peer(false);
+        lab.start(device, List.of(server), ALL_PHOTOS);
+        Database database = Lab.process(device).database();
+        database.setLogin(
+                new Login(new Grant("ann", Shops.of("a"), Value.Struct.EMPTY, false, 1, Grant.NEVER), List.of()));
+        shops.put(server, "b/1", "of b");
+        lab.run(3_000);
+        assertThat(Lab.knows(device, PHOTOS, "b/1")).isFalse();
+        database.setLogin(Login.NONE);
+        lab.run(3_000);
+        assertThat(text(device, "b/1")).isEqualTo("of b");
+    }
+
+    @Test
+    void an_idle_session_ends_when_the_login_expires_and_resumes_after_the_next() {
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        shops.logIn(device, Shops.of("a"), shops.wallMs() + 10_000);
+        lab.run(9_900);
+        assertThat(Shops.lastError(device, server)).doesNotContain("expired");
+        lab.run(200);
+        assertThat(Shops.lastError(device, server)).contains("the login expired at 2025-");
+        shops.put(server, "a/1", "secret");
+        lab.run(20_000);
+        assertThat(shops.wasSent(device, "secret")).isFalse();
+
+        shops.logIn(device, Shops.of("a"));
+        lab.run(3_000);
+        assertThat(text(device, "a/1")).isEqualTo("secret");
+    }
+
+    @Test
+    void a_revocation_travels_over_a_relay_survives_a_restart_and_spares_a_later_login() {
+        SimulatedPeer relay = shops.device(Shops.of("b"), server);
+        SimulatedPeer till = shops.device(Shops.of("a"), relay);
+        SimulatedPeer stolen = shops.device(Shops.of("a"), till);
+        lab.run(2_000);
+        shops.revoke(stolen);
+        lab.run(500);
+        assertThat(Shops.lastError(stolen, till)).contains("the login was revoked (simulated)");
+
+        relay.die(false);
+        till.die(true);
+        lab.start(till, List.of(), ALL_PHOTOS);
+        shops.put(till, "a/1", "secret");
+        lab.run(60_000);
+        assertThat(shops.wasSent(stolen, "secret")).isFalse();
+
+        shops.logIn(stolen, Shops.of("a"));
+        lab.run(3_000);
+        assertThat(text(stolen, "a/1")).isEqualTo("secret");
+    }
+
+    @Test
+    void a_revocation_is_ignored_while_the_check_is_off() {
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        Shops.revocations(server).setEnforced(false);
+        shops.revoke(device);
+        shops.put(server, "a/1", "first");
+        lab.run(2_000);
+        Shops.revocations(server).setEnforced(true);
+        shops.put(server, "a/1", "second");
+        lab.run(5_000);
+        assertThat(text(device, "a/1")).isEqualTo("first");
+    }
+
+    @Test
+    void a_revocation_that_the_authority_has_not_signed_is_ignored() {
+        SimulatedPeer forger = shops.device(Shops.of("b"), server);
+        SimulatedPeer victim = shops.device(Shops.of("a"), server);
+        shops.revoke(
+                forger,
+                Revocation.create("true", Value.Struct.EMPTY, "", Grant.NEVER, signed -> new byte[Signatures.BYTES]));
+        lab.run(2_000);
+        shops.put(server, "a/1", "fine");
+        lab.run(2_000);
+        assertThat(text(victim, "a/1")).isEqualTo("fine");
+        assertThat(Shops.revocations(server).list()).isEmpty();
+        assertThat(Shops.lastError(server, forger)).contains("no trusted authority has signed");
+    }
+
+    /** The caller's tuning sets the limits: the list must hold five to twenty revocations. */
+    void peers_that_meet_late_exchange_all_revocations_up_to_the_limit() {
+        SimulatedPeer device = shops.device(Shops.of("a"));
+        assertThat(shops.revoke(device, SimulatedAuthority.revoke("known to the device", 1)))
+                .isNull();
+        for (int i = 0; i < 4; i++) {
+            assertThat(shops.revoke(server, SimulatedAuthority.revoke("user" + i, 1)))
+                    .isNull();
+        }
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(2_000);
+        assertThat(Shops.revocations(device).rows())
+                .hasSize(5)
+                .isEqualTo(Shops.revocations(server).rows());
+        assertThat(IntStream.range(0, 20)
+                        .mapToObj(i -> String.valueOf(shops.revoke(server, SimulatedAuthority.revoke("more" + i, 1)))))
+                .last()
+                .asString()
+                .contains("cannot add a revocation");
+    }
+}
