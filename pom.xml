@@ -45,6 +45,7 @@
     <fastcsv>4.4.0</fastcsv>
     <snakeyaml>3.2</snakeyaml>
     <micrometer>1.18.0</micrometer>
+    <mime4j>0.8.15</mime4j>
     <prometheus>1.10.0</prometheus>
     <helidon>4.5.0</helidon>
     <jackson>2.20.1</jackson>
@@ -119,6 +120,7 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj}</version></dependency>
       <!-- Byte Buddy's class files name its annotations, and the compiler warns when they are absent. -->
       <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>${spotbugs}</version></dependency>
+      <dependency><groupId>org.apache.james</groupId><artifactId>apache-mime4j-core</artifactId><version>${mime4j}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${bytebuddy}</version></dependency>

@@ -1,6 +1,7 @@
 /** Gives the SDK its HTTP listener. It has no API of its own. */
 module ibid.server {
     requires transitive ibid.peer;
+    requires apache.mime4j.core;
     requires com.nimbusds.jose.jwt;
     requires ibid.core;
     requires io.helidon.webserver;
@@ -9,6 +10,7 @@ module ibid.server {
     requires java.management;
     requires micrometer.core;
     requires micrometer.registry.prometheus;
+    requires org.apache.commons.io; // for mime4j, which is an automatic module
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.slf4j;

@@ -2,11 +2,13 @@ package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.transports.DittoGlobalConfig;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoPeerToPeer;
 import io.ibid.transports.DittoTcpListenConfig;
 import io.ibid.transports.DittoTransportConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +29,21 @@ final class TransportSettings {
         return tcp.isEnabled() ? List.of(tcp.getInterfaceIp() + ":" + tcp.getPort()) : List.of();
     }
 
+    /** Null for plain HTTP. */
+    static HttpOptions.@Nullable TlsFiles tlsFiles(DittoHttpListenConfig http) {
+        String certificate = http.getTlsCertificatePath();
+        String key = http.getTlsKeyPath();
+        if (certificate == null && key == null) {
+            return null;
+        }
+        if (certificate == null || key == null) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "cannot listen for HTTPS: listen.http needs both tlsCertificatePath and tlsKeyPath");
+        }
+        return new HttpOptions.TlsFiles(Path.of(certificate), Path.of(key));
+    }
+
     /** The retry interval for the engine, to which 0 means its built-in backoff. That backoff ends at the default interval. */
     static long retryIntervalMs(DittoTransportConfig config) {
         int configured = config.getConnect().getRetryIntervalMs();
@@ -42,10 +59,6 @@ final class TransportSettings {
         DittoGlobalConfig global = config.getGlobal();
         warn(global.getSyncGroup() != 0, "global.syncGroup");
         warn(global.getRoutingHint() != 0, "global.routingHint");
-        DittoHttpListenConfig http = config.getListen().getHttp();
-        warn(http.isEnabled() && http.getTlsKeyPath() != null, "listen.http.tlsKeyPath");
-        warn(http.isEnabled() && http.getTlsCertificatePath() != null, "listen.http.tlsCertificatePath");
-        warn(http.isEnabled() && http.getStaticContentPath() != null, "listen.http.staticContentPath");
         if (server == null && isAlone(config) && TOLD.add("peerToPeer")) {
             SdkLog.LOG.warn(
                     "The setting peerToPeer has no effect in this version: peers are not discovered. To sync, add an address to"

@@ -9,6 +9,7 @@ import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoTransportConfig;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -132,6 +133,7 @@ final class Transports {
             // Statements need a key, and nobody is told this one: what an application wants served it serves itself.
             byte[] key = new byte[KEY_BYTES];
             new SecureRandom().nextBytes(key);
+            String pages = wanted.getStaticContentPath();
             http = HttpListener.find()
                     .start(
                             database,
@@ -140,7 +142,9 @@ final class Transports {
                                     wanted.getPort(),
                                     Base64.getUrlEncoder().encodeToString(key),
                                     wanted.isWebsocketSync(),
-                                    null));
+                                    null,
+                                    TransportSettings.tlsFiles(wanted),
+                                    pages == null ? null : Path.of(pages)));
             served = wanted;
             conditions.set(DittoConditionSource.WebSocket, DittoTransportCondition.Ok);
         }

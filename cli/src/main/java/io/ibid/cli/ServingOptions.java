@@ -57,6 +57,9 @@ final class ServingOptions {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    private TrafficOptions traffic = new TrafficOptions();
+
     /** What the database is opened with, in addition. */
     DatabaseOptions secured(DatabaseOptions options) {
         Path file = sharedKey;
@@ -75,9 +78,11 @@ final class ServingOptions {
 
     /** The options of the HTTP port that {@code serve} and {@code peer} share. */
     ServerOptions http(Address address) {
-        return new ServerOptions(address.host(), address.port())
+        ServerOptions server = new ServerOptions(address.host(), address.port())
                 .operatorKey(apiKey)
                 .tls(tls.choice(address.host()));
+        traffic.configure(server);
+        return server;
     }
 
     /** Refuses the options of the HTTP port on a peer that has none. */
@@ -86,8 +91,8 @@ final class ServingOptions {
         if (apiKey != null && !Configuration.isFromEnvironment(command, "--api-key")) {
             throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
         }
-        if (tls.isGiven()) {
-            throw CommandFailure.usage("the TLS options can only be used with --http HOST:PORT");
+        if (tls.isGiven() || traffic.isGiven()) {
+            throw CommandFailure.usage("the options for TLS, CORS and limits can only be used with --http HOST:PORT");
         }
     }
 

@@ -53,7 +53,7 @@ public final class DittoHttpListenConfig {
         this.websocketSync = websocketSync;
     }
 
-    /** The PEM file of the private key; null by default. Kept, without effect in this version. */
+    /** The PEM file of the private key, without a passphrase; null by default. */
     public @Nullable String getTlsKeyPath() {
         return tlsKeyPath;
     }
@@ -63,7 +63,7 @@ public final class DittoHttpListenConfig {
         this.tlsKeyPath = tlsKeyPath;
     }
 
-    /** The PEM file of the certificate chain; null by default. Kept, without effect in this version. */
+    /** The PEM file of the certificate chain, reloaded when it changes. Null by default: plain HTTP, on loopback addresses only. */
     public @Nullable String getTlsCertificatePath() {
         return tlsCertificatePath;
     }
@@ -73,7 +73,7 @@ public final class DittoHttpListenConfig {
         this.tlsCertificatePath = tlsCertificatePath;
     }
 
-    /** A folder with files to serve; null by default. Kept, without effect in this version. */
+    /** A folder with files to serve to everybody who reaches the port; null by default. */
     public @Nullable String getStaticContentPath() {
         return staticContentPath;
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
-import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,18 +69,6 @@ class InertSettingsAcceptanceTest {
                 ditto.sync.start();
                 ditto.updateTransportConfig(
                         config -> config.global().syncGroup(1).routingHint(2));
-                ditto.sync.stop();
-                ditto.updateTransportConfig(config -> config.listen()
-                        .http()
-                        .isEnabled(true)
-                        .tlsKeyPath("key")
-                        .tlsCertificatePath("certificate")
-                        .staticContentPath("pages"));
-                try {
-                    ditto.sync.start();
-                } catch (DittoException e) {
-                    System.out.println(e.getMessage()); // the server's library is not here
-                }
             }
         }
     }

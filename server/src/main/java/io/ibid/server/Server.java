@@ -76,11 +76,12 @@ public final class Server implements HttpServer {
             databases.openListed();
             this.routes = features.routes;
             this.drain = features.drain;
-            Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases);
+            Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases, options.limits());
             this.endpoint = HttpEndpoint.open(
                     options.host(),
                     options.port(),
                     options.tls().certificates(options.host(), main, options.clock()),
+                    options.limits(),
                     dispatcher,
                     features.sockets);
         } catch (RuntimeException e) {

@@ -1,6 +1,9 @@
 package io.ibid.server;
 
+import io.ibid.server.filter.TrafficPolicy;
+import io.ibid.server.http.Limits;
 import io.ibid.server.tls.TlsChoice;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +13,9 @@ public final class ServerOptions {
     private final int port;
     private @Nullable String operatorKey;
     private TlsChoice tls = new TlsChoice.LoopbackOnly();
+    private TrafficPolicy traffic = TrafficPolicy.DEFAULT;
+    private Limits limits = Limits.DEFAULT;
+    private @Nullable Path staticContent;
     private boolean acceptsDevices = true;
     private @Nullable String developmentToken;
     private InstantSource clock = InstantSource.system();
@@ -44,6 +50,34 @@ public final class ServerOptions {
 
     public ServerOptions tls(TlsChoice choice) {
         tls = choice;
+        return this;
+    }
+
+    public TrafficPolicy traffic() {
+        return traffic;
+    }
+
+    public ServerOptions traffic(TrafficPolicy policy) {
+        traffic = policy;
+        return this;
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
+    public ServerOptions limits(Limits chosen) {
+        limits = chosen;
+        return this;
+    }
+
+    /** The folder whose files are served without a key; null for none. */
+    public @Nullable Path staticContent() {
+        return staticContent;
+    }
+
+    public ServerOptions staticContent(@Nullable Path folder) {
+        staticContent = folder;
         return this;
     }
 

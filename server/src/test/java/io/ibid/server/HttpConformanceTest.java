@@ -51,7 +51,7 @@ final class HttpConformanceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Content-Type: ;                                          | 415 | http/unsupported-media-type
-            Content-Encoding: gzip                                   | 415 | Content-Encoding gzip is not supported
+            Content-Encoding: zstd                                   | 415 | Content-Encoding zstd is not supported
             Content-Encoding: identity                               | 200 | "n":1
             Accept: application/cbor;q=0, application/json           | 200 | application/json
             Accept: application/cbor;q=0                             | 200 | application/json

@@ -1,13 +1,22 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of the HTTP listener's TLS, compression and rate limits. */
+/** Thresholds of the HTTP listener's TLS, uploads, compression and rate limits. */
 public enum ListenerThreshold implements Threshold {
     /** Time for a client's whole TLS handshake. */
     HTTPS_HANDSHAKE_MS(Range.limit(10_000)),
     /** Age at which a certificate from the server's own CA is replaced. It is valid for three times as long. */
     HTTPS_CERTIFICATE_RENEWAL_MS(Range.limit(30 * 24 * 3_600_000L)),
     /** Size of a certificate file or a key file. */
-    HTTPS_PEM_FILE_BYTES(Range.limit(1 << 20));
+    HTTPS_PEM_FILE_BYTES(Range.limit(1 << 20)),
+
+    /** Size of an attachment that is uploaded over HTTP. */
+    HTTP_ATTACHMENT_BYTES(Range.limit(100 << 20)),
+    /** Bytes of a multipart form besides its file. */
+    HTTP_FORM_OVERHEAD_BYTES(Range.limit(1 << 20)),
+    /** Size from which a response is compressed for a client that accepts gzip. */
+    HTTP_GZIP_RESPONSE_BYTES(Range.limit(1_024)),
+    /** Addresses or keys that a rate limit remembers, at about 150 bytes each. */
+    RATE_LIMIT_CLIENTS(Range.limit(100_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -26,8 +26,8 @@ public enum TransferThreshold implements Threshold {
     /** Hashes of possibly repeated ids for which the file is searched. */
     IMPORT_SUSPECTED_IDS(Range.limit(10_000)),
 
-    /** Size of an attachment that is uploaded over HTTP: the web server accepts no longer body on any route. */
-    UPLOAD_BYTES(Range.limit(4 * ServerThreshold.HTTP_BODY_BYTES.range().production())),
+    /** Size of an attachment that is imported over HTTP: what a server accepts by default. */
+    UPLOAD_BYTES(Range.limit(ListenerThreshold.HTTP_ATTACHMENT_BYTES.range().production())),
 
     /** Different warnings that are listed; the others are counted. */
     TRANSFER_LISTED_WARNINGS(Range.limit(50)),

@@ -1,29 +1,30 @@
 package io.ibid.server.api;
 
 import io.helidon.http.HeaderNames;
-import io.helidon.http.RequestException;
-import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
-import io.ibid.core.error.IbidException;
+import io.helidon.http.ServerResponseHeaders;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.threshold.TransferThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.server.database.PerDatabase;
-import io.ibid.server.http.Deadline;
+import io.ibid.server.http.BoundedStream;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Limit;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Serves and receives the contents of attachments. Runs in the connection's thread. */
+/** Serves and receives the contents of attachments, as streams. Runs in the connection's thread. */
 public final class AttachmentHandler {
     private static final String BYTES = "application/octet-stream";
+    private static final String FORM = "multipart/form-data";
+    private static final int PIECE_BYTES = 256 << 10;
 
     private final PerDatabase<ServedDatabase> databases;
 
@@ -31,73 +32,99 @@ public final class AttachmentHandler {
         this.databases = databases;
     }
 
+    // ---- downloads
+
+    /** Sends a content, or the range of it that the request names. */
     public void send(Exchange exchange) {
         exchange.principal().requireUnrestricted();
-        ServerResponse response = exchange.response();
-        String id = exchange.parameter("id");
-        try (HeldContent content = find(databases.of(exchange.database()), id)
-                .orElseThrow(() -> notHere(id).refusal())) {
-            response.header(HeaderNames.CONTENT_TYPE, BYTES);
-            response.contentLength(content.length());
-            if (exchange.isHead()) {
-                response.send();
+        try (HeldContent content = find(exchange)) {
+            // The id is a hash of the content, which makes it a strong validator.
+            String etag = "\"" + content.id() + "\"";
+            ByteRange range = requestedRange(exchange, etag, content.length());
+            ServerResponseHeaders headers = exchange.response().headers();
+            headers.set(HeaderNames.ETAG, etag);
+            headers.set(HeaderNames.ACCEPT_RANGES, "bytes");
+            headers.set(HeaderNames.CACHE_CONTROL, "private, no-cache");
+            // Any device can write an attachment, so a browser must never run one as a page of this origin.
+            headers.set(HeaderNames.CONTENT_DISPOSITION, "attachment");
+            headers.set(HeaderNames.create("X-Content-Type-Options"), "nosniff");
+            if (Objects.requireNonNullElse(exchange.header(HeaderNames.IF_NONE_MATCH), "")
+                    .contains(etag)) {
+                exchange.response().status(304).send();
+            } else if (range == null) {
+                send(exchange, 200, content, new ByteRange(0, content.length()));
             } else {
-                copy(content, response);
+                headers.set(HeaderNames.CONTENT_RANGE, range.header(content.length()));
+                send(exchange, 206, content, range);
             }
         }
     }
 
-    /** Stores the body as a content, and responds with its id and length. */
-    public void receive(Exchange exchange) {
+    private HeldContent find(Exchange exchange) {
+        String id = exchange.parameter("id");
+        return Optional.ofNullable(AttachmentId.parse(id))
+                .flatMap(databases.of(exchange.database())::attachment)
+                .orElseThrow(() -> new Failure(
+                                404,
+                                "store/attachment-not-found",
+                                "the attachment " + id + " was not found on this peer")
+                        .refusal());
+    }
+
+    /** Null for the whole content. Ranges apply to GET only, and only if {@code If-Range} is absent or names this content. */
+    private static @Nullable ByteRange requestedRange(Exchange exchange, String etag, long length) {
+        String range = exchange.header(HeaderNames.RANGE);
+        String condition = exchange.header(HeaderNames.IF_RANGE);
+        boolean applies =
+                !exchange.isHead() && (condition == null || condition.strip().equals(etag));
+        return range != null && applies ? ByteRange.of(range, length) : null;
+    }
+
+    private static void send(Exchange exchange, int status, HeldContent content, ByteRange range) {
+        exchange.sendUncompressed(status, BYTES, range.end() - range.start(), out -> copy(content, range, out));
+    }
+
+    private static void copy(HeldContent content, ByteRange range, OutputStream out) throws IOException {
+        for (long offset = range.start(); offset < range.end(); offset += PIECE_BYTES) {
+            out.write(content.read(offset, (int) Math.min(PIECE_BYTES, range.end() - offset)));
+        }
+    }
+
+    // ---- uploads
+
+    /** Stores the field {@code file} of a form, or a body of bare bytes, and responds with the content's id and length. */
+    public void receive(Exchange exchange) throws InterruptedException {
         exchange.principal().requireUnrestricted();
-        ServerRequest request = exchange.request();
-        String type = request.headers().first(HeaderNames.CONTENT_TYPE).orElse(BYTES);
-        if (!type.equalsIgnoreCase(BYTES)) {
+        String contentType = Objects.requireNonNullElse(exchange.header(HeaderNames.CONTENT_TYPE), BYTES);
+        boolean isForm = isForm(contentType);
+        Limits limits = exchange.limits();
+        Limit bodyLimit = isForm ? limits.formBytes() : limits.attachmentBytes();
+        Value token = RequestBody.stream(exchange.request(), bodyLimit, limits::attachmentTooLarge, body -> {
+            InputStream file = isForm ? new MultipartFile(body, contentType) : body;
+            return store(exchange, new BoundedStream(file, limits.attachmentBytes(), limits::attachmentTooLarge));
+        });
+        exchange.sendJson(200, token);
+    }
+
+    private Value store(Exchange exchange, InputStream file) {
+        try (HeldContent content = databases.of(exchange.database()).addAttachment(file)) {
+            return Value.Struct.builder()
+                    .put("id", Value.of(content.id().toString()))
+                    .put("len", Value.of(content.length()))
+                    .build();
+        }
+    }
+
+    private static boolean isForm(String contentType) {
+        String type = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        if (!type.equals(FORM) && !type.equals(BYTES)) {
             throw new Failure(
                             415,
                             "http/unsupported-media-type",
-                            "the body of an upload must be " + BYTES + ", not " + type)
+                            "the body of an upload must be " + FORM + " with a field named file, or " + BYTES + ", not "
+                                    + contentType)
                     .refusal();
         }
-        // Not closed: its close would read on, to an end that may never come.
-        InputStream body =
-                request.content().hasEntity() ? request.content().inputStream() : InputStream.nullInputStream();
-        try (HeldContent content = databases.of(exchange.database()).addAttachment(body)) {
-            exchange.sendJson(
-                    200,
-                    Value.Struct.builder()
-                            .put("id", Value.of(content.id().toString()))
-                            .put("len", Value.of(content.length()))
-                            .build());
-        } catch (IbidException e) {
-            throw RequestBody.closing(Failure.of(e, Deadline.ofRequest()));
-        } catch (RequestException e) {
-            if (e.status().code() != 413) {
-                throw e;
-            }
-            throw RequestBody.closing(new Failure(
-                    413,
-                    "http/body-too-large",
-                    "the attachment is larger than the limit of "
-                            + Failure.size(TransferThreshold.UPLOAD_BYTES.value())));
-        }
-    }
-
-    private static Optional<HeldContent> find(ServedDatabase database, String id) {
-        return Optional.ofNullable(AttachmentId.parse(id)).flatMap(database::attachment);
-    }
-
-    private static Failure notHere(String id) {
-        return new Failure(404, "store/attachment-not-found", "the attachment " + id + " was not found on this peer");
-    }
-
-    /** What goes wrong once bytes were sent can only be told by ending the connection before the announced length. */
-    private static void copy(HeldContent content, ServerResponse response) {
-        try (InputStream in = content.open();
-                OutputStream out = response.outputStream()) {
-            in.transferTo(out);
-        } catch (IOException | UncheckedIOException e) {
-            throw new CloseConnectionException("the attachment " + content.id() + " was not sent completely", e);
-        }
+        return type.equals(FORM);
     }
 }

@@ -8,7 +8,7 @@ public record Actor(Principal principal, String address, String database) {
     public static Actor of(Exchange exchange) {
         return new Actor(
                 exchange.principal(),
-                exchange.request().remotePeer().host(),
+                exchange.clientAddress().getHostAddress(),
                 exchange.database().id());
     }
 }

@@ -2,7 +2,6 @@ package io.ibid.server.http;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
 import java.util.concurrent.Semaphore;
@@ -25,10 +24,11 @@ public final class BodyBudget {
         this.waitMs = waitMs;
     }
 
-    public static BodyBudget ofHeap() {
+    public static BodyBudget ofHeap(Limits limits) {
         long share =
                 Math.min(HTTP_BODY_BUDGET_BYTES.value(), Runtime.getRuntime().maxMemory() / 16);
-        return new BodyBudget(Math.max(HTTP_BODY_BYTES.value() + UNIT_BYTES, share), HTTP_BODY_BUDGET_WAIT_MS.value());
+        return new BodyBudget(
+                Math.max(limits.bodyBytes().value() + UNIT_BYTES, share), HTTP_BODY_BUDGET_WAIT_MS.value());
     }
 
     /** The share of one request; confined to its thread. */

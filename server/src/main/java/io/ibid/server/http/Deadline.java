@@ -1,16 +1,19 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
-
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The moment at which a request has taken too long. */
 public record Deadline(Duration limit, long atNanos) {
 
-    /** For a request whose body has just been read. */
+    /** With the default time limit. */
     public static Deadline ofRequest() {
-        Duration limit = Duration.ofMillis(HTTP_REQUEST_TIMEOUT_MS.startTimer());
+        return ofRequest(Limits.DEFAULT);
+    }
+
+    /** For a request whose body has just been read. */
+    public static Deadline ofRequest(Limits limits) {
+        Duration limit = Duration.ofMillis(limits.timeoutMs().startTimer());
         return new Deadline(limit, System.nanoTime() + limit.toNanos());
     }
 

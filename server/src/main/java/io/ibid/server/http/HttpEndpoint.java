@@ -1,6 +1,5 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
 import io.helidon.common.tls.Tls;
@@ -44,6 +43,7 @@ public final class HttpEndpoint implements AutoCloseable {
             String host,
             int port,
             @Nullable CertificateSource certificates,
+            Limits limits,
             Handler requests,
             WsRouting.Builder sockets) {
         InetAddress address = address(host, port);
@@ -61,14 +61,15 @@ public final class HttpEndpoint implements AutoCloseable {
                 .idleConnectionPeriod(ReadTimeout.period(timeout))
                 // A guard for a single huge chunk only; what is above our own limit gets a better answer from
                 // RequestBody.
-                .maxPayloadSize(4L * HTTP_BODY_BYTES.value())
+                .maxPayloadSize(limits.payloadBytes().value())
+                .contentEncoding(GzipDecoding.context(limits))
                 // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
                 .addProtocol(
                         Http1Config.builder().addReceiveListener(readTimeout).build())
                 .addProtocol(WsConfig.create())
-                .directHandlers(PlainErrors.handlers(readTimeout))
+                .directHandlers(PlainErrors.handlers(readTimeout, limits))
                 .addRouting(HttpRouting.builder().addFilter(readTimeout).any(requests))
                 .addRouting(sockets)
                 .build();

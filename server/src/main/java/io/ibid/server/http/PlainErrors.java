@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class PlainErrors implements DirectHandler {
 
     private final ReadTimeout readTimeout;
+    private final Limits limits;
 
-    private PlainErrors(ReadTimeout readTimeout) {
-
+    private PlainErrors(ReadTimeout readTimeout, Limits limits) {
+        this.limits = limits;
         this.readTimeout = readTimeout;
     }
 
-    static DirectHandlers handlers(ReadTimeout readTimeout) {
-        PlainErrors handler = new PlainErrors(readTimeout);
+    static DirectHandlers handlers(ReadTimeout readTimeout, Limits limits) {
+        PlainErrors handler = new PlainErrors(readTimeout, limits);
         DirectHandlers.Builder handlers = DirectHandlers.builder();
         for (EventType type : EventType.values()) {
             handlers.addHandler(type, handler);
@@ -52,18 +53,19 @@ final class PlainErrors implements DirectHandler {
                 .build();
     }
 
-    private static Failure failure(TransportRequest request, Status status, @Nullable String message) {
+    private Failure failure(TransportRequest request, Status status, @Nullable String message) {
         String encoding = request.headers().first(HeaderNames.CONTENT_ENCODING).orElse(null);
-        if (status.code() == 400 && encoding != null) {
+        if (status.code() == 400 && encoding != null && !GzipDecoding.NAMES.contains(encoding)) {
             return new Failure(
                     415,
                     "http/unsupported-media-type",
-                    "the Content-Encoding " + encoding + " is not supported; send the body uncompressed");
+                    "the Content-Encoding " + encoding + " is not supported; send the body with gzip, or uncompressed");
         }
         String description = message == null || message.isBlank() ? status.reasonPhrase() : message;
         return switch (status.code()) {
             case 404 -> Failure.notFound(description);
-            case 413 -> RequestBody.tooLarge();
+            case 413 ->
+                request.path().endsWith("/attachments/upload") ? limits.attachmentTooLarge() : limits.bodyTooLarge();
             case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);
             case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported; use HTTP/1.1");

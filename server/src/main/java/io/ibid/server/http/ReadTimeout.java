@@ -87,12 +87,14 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
         }
     }
 
-    /** The web server matches the protocol of an upgrade case-sensitively, and refuses even the encoding that means none. */
+    /** The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding that means none. */
     private static void normalize(WritableHeaders<?> headers) {
         headers.first(HeaderNames.UPGRADE)
                 .ifPresent(protocol -> headers.set(HeaderNames.UPGRADE, protocol.toLowerCase(Locale.ROOT)));
+        headers.value(HeaderNames.CONTENT_ENCODING)
+                .ifPresent(encoding -> headers.set(HeaderNames.CONTENT_ENCODING, encoding.toLowerCase(Locale.ROOT)));
         if (headers.value(HeaderNames.CONTENT_ENCODING)
-                .filter("identity"::equalsIgnoreCase)
+                .filter("identity"::equals)
                 .isPresent()) {
             headers.remove(HeaderNames.CONTENT_ENCODING);
         }

@@ -1,6 +1,5 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_DISCARDED_BODY_BYTES;
 
 import io.helidon.http.HeaderNames;
@@ -8,9 +7,11 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
+import io.ibid.core.error.IbidException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /** Reads the body of a request, up to a limit. */
 public final class RequestBody {
@@ -19,29 +20,54 @@ public final class RequestBody {
 
     private RequestBody() {}
 
-    /** @throws Refusal 413 above the limit, 400 when the body breaks off, 503 when there is no memory for it */
+    /** Reads a body to its end. */
+    public interface Reader<T> {
+        T read(InputStream body) throws IOException, InterruptedException;
+    }
+
+    /** With the default limits. */
     public static byte[] read(ServerRequest request, BodyBudget.Share memory) throws InterruptedException {
-        if (!request.content().hasEntity()) {
-            return new byte[0];
-        }
+        return read(request, Limits.DEFAULT, memory);
+    }
+
+    /** @throws Refusal 413 above the limit, 400 when the body breaks off, 503 when there is no memory for it */
+    public static byte[] read(ServerRequest request, Limits limits, BodyBudget.Share memory)
+            throws InterruptedException {
         long declared = request.headers().contentLength().orElse(-1);
-        if (HTTP_BODY_BYTES.isExceededBy(declared) && request.headers().contains(HeaderValues.EXPECT_100)) {
-            throw closing(tooLarge());
+        Limit limit = limits.bodyBytes();
+        return stream(request, limit, limits::bodyTooLarge, in -> read(in, declared, (int) limit.value(), memory));
+    }
+
+    /**
+     * Gives the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after the response.
+     *
+     * @throws Refusal {@code tooLarge} above the limit, 400 when the body breaks off, or the failure of the reader
+     */
+    public static <T> T stream(ServerRequest request, Limit limit, Supplier<Failure> tooLarge, Reader<T> reader)
+            throws InterruptedException {
+        boolean isTooLarge =
+                limit.isExceededBy(request.headers().contentLength().orElse(-1));
+        if (isTooLarge && request.headers().contains(HeaderValues.EXPECT_100)) {
+            throw closing(tooLarge.get());
         }
         // Not closed: its close would read on, to an end that may never come.
-        InputStream in = request.content().inputStream();
+        InputStream in =
+                request.content().hasEntity() ? request.content().inputStream() : InputStream.nullInputStream();
         try {
-            return read(in, declared, memory);
-        } catch (Refusal refusal) {
+            if (isTooLarge) {
+                throw tooLarge.get().refusal();
+            }
+            return reader.read(new BoundedStream(in, limit, tooLarge));
+        } catch (Refusal | IbidException e) {
             request.context().register(new Unread(in));
-            throw closing(refusal.failure());
+            throw closing(Failure.of(e, Deadline.ofRequest()));
         } catch (IOException | RuntimeException e) {
             // The web server reports a broken chunk by whatever its parser threw, and refuses a huge one itself.
             boolean isHuge =
                     e instanceof RequestException refused && refused.status().code() == 413;
             throw closing(
                     isHuge
-                            ? tooLarge()
+                            ? tooLarge.get()
                             : new Failure(
                                     400, "http/bad-request", "the body is truncated or its chunks are malformed"));
         }
@@ -52,10 +78,8 @@ public final class RequestBody {
         return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
     }
 
-    private static byte[] read(InputStream in, long declared, BodyBudget.Share memory)
+    private static byte[] read(InputStream in, long declared, int bytesMax, BodyBudget.Share memory)
             throws IOException, InterruptedException {
-        requireWithinLimit(declared);
-        int bytesMax = HTTP_BODY_BYTES.intValue();
         int length = declared >= 0 ? (int) declared + 1 : Math.min(8192, bytesMax + 1);
         memory.cover(length);
         byte[] body = new byte[length];
@@ -64,19 +88,12 @@ public final class RequestBody {
         // unread.
         for (int count = in.read(body); count >= 0; count = in.read(body, size, body.length - size)) {
             size += count;
-            requireWithinLimit(size);
             if (size == body.length) {
                 memory.cover(Math.min(2 * size, bytesMax + 1));
                 body = Arrays.copyOf(body, Math.min(2 * size, bytesMax + 1));
             }
         }
         return Arrays.copyOf(body, size);
-    }
-
-    private static void requireWithinLimit(long bytes) {
-        if (HTTP_BODY_BYTES.isExceededBy(bytes)) {
-            throw tooLarge().refusal();
-        }
     }
 
     /** Reads and drops the rest of a refused body, after the response: a client that is still sending would lose the response to a reset. */
@@ -94,12 +111,5 @@ public final class RequestBody {
         } catch (IOException | RuntimeException e) {
             throw new CloseConnectionException("the client stopped sending a refused body", e);
         }
-    }
-
-    public static Failure tooLarge() {
-        return new Failure(
-                413,
-                "http/body-too-large",
-                "the body is larger than the limit of " + Failure.size(HTTP_BODY_BYTES.value()));
     }
 }

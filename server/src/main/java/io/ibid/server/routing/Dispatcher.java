@@ -12,6 +12,7 @@ import io.ibid.server.http.BodyBudget;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.http.RequestBody;
 import java.util.List;
@@ -21,20 +22,23 @@ public final class Dispatcher implements Handler {
     private final RouteTable routes;
     private final List<Filter> filters;
     private final Databases databases;
-    private final BodyBudget bodies = BodyBudget.ofHeap();
+    private final Limits limits;
+    private final BodyBudget bodies;
 
     /** @param filters the outermost first */
-    public Dispatcher(RouteTable routes, List<Filter> filters, Databases databases) {
+    public Dispatcher(RouteTable routes, List<Filter> filters, Databases databases, Limits limits) {
         this.routes = routes;
         this.filters = List.copyOf(filters);
         this.databases = databases;
+        this.limits = limits;
+        this.bodies = BodyBudget.ofHeap(limits);
     }
 
     @Override
     public void handle(ServerRequest request, ServerResponse response) {
         String host = request.headers().first(HeaderNames.HOST).orElse(null);
         Target target = Target.of(request.path().rawPath(), host, routes, databases);
-        proceed(new Exchange(request, response, target, databases.main(), bodies), 0);
+        proceed(new Exchange(request, response, target, databases.main(), limits, bodies), 0);
         closeIfAnnounced(request, response);
     }
 
@@ -51,7 +55,7 @@ public final class Dispatcher implements Handler {
             if (exchange.response().isSent()) {
                 throw new CloseConnectionException("the request failed after its response had begun", e);
             }
-            exchange.fail(Failure.of(e, Deadline.ofRequest()));
+            exchange.fail(Failure.of(e, Deadline.ofRequest(limits)));
         } catch (ClientGoneException e) {
             throw new CloseConnectionException(e.getMessage(), e);
         } catch (InterruptedException e) {

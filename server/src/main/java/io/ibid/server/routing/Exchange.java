@@ -8,6 +8,7 @@ import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.database.HostedDatabase;
@@ -16,36 +17,60 @@ import io.ibid.server.http.BodyBudget;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
+import io.ibid.server.http.Gzip;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.Spool;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One request and its response, with the route, the database and the principal. Confined to the connection's thread. */
 public final class Exchange {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
     private final ServerRequest request;
     private final ServerResponse response;
     private final Target target;
     private final @Nullable Route route;
     private final HostedDatabase database;
+    private final Limits limits;
     private final BodyBudget bodies;
     private final ClientWatch client = ClientWatch.current();
     private Principal principal = Principal.ANONYMOUS;
+    private InetAddress clientAddress;
+
+    /** Writes the body of a response. */
+    public interface BodyWriter {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
     private Consumer<Failure> failureListener = failure -> {};
 
-    Exchange(ServerRequest request, ServerResponse response, Target target, HostedDatabase main, BodyBudget bodies) {
+    Exchange(
+            ServerRequest request,
+            ServerResponse response,
+            Target target,
+            HostedDatabase main,
+            Limits limits,
+            BodyBudget bodies) {
         this.request = request;
         this.response = response;
         this.target = target;
+        this.limits = limits;
         this.bodies = bodies;
+        this.clientAddress = ((InetSocketAddress) request.remotePeer().address()).getAddress();
         this.route = target.route(request.prologue().method());
         HostedDatabase named = target.database();
         this.database = named == null || (route != null && route.scope() == Route.Scope.SERVER) ? main : named;
@@ -101,6 +126,19 @@ public final class Exchange {
         failureListener = failureListener.andThen(listener);
     }
 
+    /** The address of the connection or, behind a trusted proxy, the one that the proxy reports. */
+    public InetAddress clientAddress() {
+        return clientAddress;
+    }
+
+    public void setClientAddress(InetAddress reported) {
+        clientAddress = reported;
+    }
+
+    public Limits limits() {
+        return limits;
+    }
+
     public ClientWatch client() {
         return client;
     }
@@ -148,16 +186,21 @@ public final class Exchange {
         return format;
     }
 
-    /** A share of the memory for bodies, to read with {@link RequestBody}. The caller closes it. */
+    /** A share of the memory for bodies, to read with {@link #readBytes}. The caller closes it. */
     public BodyBudget.Share bodyMemory() {
         return bodies.share();
+    }
+
+    /** See {@link RequestBody#read}. */
+    public byte[] readBytes(BodyBudget.Share memory) throws InterruptedException {
+        return RequestBody.read(request, limits, memory);
     }
 
     /** Reads and parses the body, which is JSON or CBOR. */
     public Value readBody() throws InterruptedException {
         Format format = bodyFormat();
         try (BodyBudget.Share memory = bodyMemory()) {
-            byte[] body = RequestBody.read(request, memory);
+            byte[] body = readBytes(memory);
             principal.requireValid();
             return format.parse(body);
         }
@@ -168,12 +211,7 @@ public final class Exchange {
     }
 
     public void send(int status, String contentType, byte[] body) {
-        begin(status, contentType, body.length);
-        if (isHead()) {
-            response.send();
-        } else {
-            response.send(body);
-        }
+        send(status, contentType, body.length, out -> out.write(body));
     }
 
     /** Sends an answer, which the caller then closes. */
@@ -183,20 +221,55 @@ public final class Exchange {
         answer.tail(format, piece -> tailBytes.add(piece.length));
         Spool rows = answer.rows();
         setHeaders(answer.headers());
-        begin(answer.status(), format.mediaType(), head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum());
-        if (isHead()) {
-            response.send();
-            return;
-        }
-        try (OutputStream out = response.outputStream()) {
+        long length = head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum();
+        send(answer.status(), format.mediaType(), length, out -> {
             out.write(head);
             if (rows != null) {
                 rows.sendTo(out);
             }
             answer.tail(format, piece -> write(out, piece));
-            out.flush();
+        });
+    }
+
+    /** Sends a body of a known length, with gzip if it is long and the client accepts that. */
+    private void send(int status, String contentType, long length, BodyWriter body) {
+        if (Gzip.isWorthwhile(length)) {
+            response.headers().add(HeaderNames.VARY, "Accept-Encoding");
+            if (!isHead()
+                    && Gzip.isAccepted(
+                            request.headers().value(HeaderNames.ACCEPT_ENCODING).orElse(null))) {
+                response.header(HeaderNames.CONTENT_ENCODING, "gzip");
+                stream(status, contentType, out -> {
+                    try (OutputStream compressed = Gzip.compressing(out)) {
+                        body.writeTo(compressed);
+                    }
+                });
+                return;
+            }
+        }
+        sendUncompressed(status, contentType, length, body);
+    }
+
+    /** Sends a body of exactly this length, or only the length for HEAD. */
+    public void sendUncompressed(int status, String contentType, long length, BodyWriter body) {
+        response.contentLength(length);
+        stream(status, contentType, body);
+    }
+
+    /** A failure after the first byte can only be reported by closing the connection. */
+    private void stream(int status, String contentType, BodyWriter body) {
+        begin(status, contentType);
+        if (isHead()) {
+            response.send();
+            return;
+        }
+        try (OutputStream out = response.outputStream()) {
+            body.writeTo(out);
         } catch (IOException | UncheckedIOException e) {
             throw new CloseConnectionException("the client closed the connection", e);
+        } catch (IbidException e) {
+            LOG.error("Cannot finish the response to {}: {}", request.path().rawPath(), e.getMessage());
+            throw new CloseConnectionException("the response is incomplete", e);
         }
     }
 
@@ -220,13 +293,12 @@ public final class Exchange {
         headers.forEach((name, value) -> response.header(HeaderNames.create(name), value));
     }
 
-    private void begin(int status, String contentType, long length) {
+    private void begin(int status, String contentType) {
         response.status(Status.create(status));
         response.header(HeaderNames.CONTENT_TYPE, contentType);
         if (client.hasBegun()) {
             response.header(HeaderValues.CONNECTION_CLOSE);
         }
-        response.contentLength(length);
     }
 
     private static void write(OutputStream out, byte[] piece) {

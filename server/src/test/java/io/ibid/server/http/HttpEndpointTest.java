@@ -27,7 +27,8 @@ final class HttpEndpointTest {
     Path directory;
 
     private static HttpEndpoint open(String host, int port) {
-        return HttpEndpoint.open(host, port, null, (request, response) -> response.send(), WsRouting.builder());
+        return HttpEndpoint.open(
+                host, port, null, Limits.DEFAULT, (request, response) -> response.send(), WsRouting.builder());
     }
 
     @Test

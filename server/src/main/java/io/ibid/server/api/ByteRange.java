@@ -1,0 +1,61 @@
+package io.ibid.server.api;
+
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
+import java.math.BigInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a content that a {@code Range} header asks for (RFC 9110, section 14).
+ *
+ * @param end exclusive
+ */
+record ByteRange(long start, long end) {
+    private static final Pattern SINGLE = Pattern.compile("(?i)bytes= *([0-9]*)-([0-9]*)");
+
+    /**
+     * Returns null if the whole content is to be sent: the header is malformed, names another unit, or has several ranges.
+     *
+     * @throws Refusal 416 if the range has no byte of the content
+     */
+    static @Nullable ByteRange of(String header, long length) {
+        Matcher range = SINGLE.matcher(header.strip());
+        if (!range.matches()) {
+            return null;
+        }
+        String first = range.group(1);
+        String last = range.group(2);
+        if (last.isEmpty()) {
+            return first.isEmpty() ? null : satisfiable(number(first), length, length);
+        }
+        if (first.isEmpty()) {
+            return satisfiable(Math.max(0, length - number(last)), length, length);
+        }
+        return number(last) < number(first)
+                ? null
+                : satisfiable(number(first), Math.min(number(last), length - 1) + 1, length);
+    }
+
+    private static long number(String digits) {
+        return new BigInteger(digits).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
+    }
+
+    private static ByteRange satisfiable(long start, long end, long length) {
+        if (start >= end) {
+            throw new Failure(
+                            416,
+                            "http/range-not-satisfiable",
+                            "the range selects none of the attachment's " + length + " bytes")
+                    .with("Content-Range", "bytes */" + length)
+                    .refusal();
+        }
+        return new ByteRange(start, end);
+    }
+
+    /** The value of {@code Content-Range}. */
+    String header(long length) {
+        return "bytes " + start + "-" + (end - 1) + "/" + length;
+    }
+}

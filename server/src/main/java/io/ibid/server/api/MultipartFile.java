@@ -1,0 +1,103 @@
+package io.ibid.server.api;
+
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
+import java.io.IOException;
+import java.io.InputStream;
+import org.apache.james.mime4j.MimeException;
+import org.apache.james.mime4j.MimeIOException;
+import org.apache.james.mime4j.stream.EntityState;
+import org.apache.james.mime4j.stream.Field;
+import org.apache.james.mime4j.stream.MimeConfig;
+import org.apache.james.mime4j.stream.MimeTokenStream;
+import org.apache.james.mime4j.stream.RawField;
+import org.apache.james.mime4j.stream.RawFieldParser;
+import org.apache.james.mime4j.stream.RecursionMode;
+
+/**
+ * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. It ends only when the rest of the body
+ * has proved valid, so the file of a truncated form is never stored. A bad form throws a {@link Refusal} with the status 400.
+ */
+final class MultipartFile extends InputStream {
+    private static final MimeConfig STRICT = MimeConfig.custom()
+            .setStrictParsing(true)
+            .setMaxContentLen(-1)
+            .setMaxLineLen(8192)
+            .build();
+
+    private final MimeTokenStream form = new MimeTokenStream(STRICT);
+    private InputStream file;
+
+    /** Reads up to the first byte of the file. */
+    MultipartFile(InputStream body, String contentType) throws IOException {
+        form.parseHeadless(body, contentType);
+        if (form.getState() != EntityState.T_START_MULTIPART) {
+            throw invalid("its Content-Type names no boundary");
+        }
+        // A file that is itself a MIME message is stored as it is.
+        form.setRecursionMode(RecursionMode.M_FLAT);
+        if (!skipToFile()) {
+            throw invalid("it has no field named file");
+        }
+        file = form.getDecodedInputStream();
+    }
+
+    /** Whether there is another field named {@code file}. */
+    private boolean skipToFile() throws IOException {
+        try {
+            boolean isFile = false;
+            while (form.getState() != EntityState.T_END_OF_STREAM) {
+                EntityState state = form.next();
+                if (state == EntityState.T_FIELD) {
+                    isFile |= namesFile(form.getField());
+                } else if (state == EntityState.T_BODY && isFile) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (MimeException | MimeIOException e) {
+            throw malformed();
+        }
+    }
+
+    private static boolean namesFile(Field header) {
+        return header.getName().equalsIgnoreCase("Content-Disposition")
+                && RawFieldParser.DEFAULT
+                        .parseRawBody(new RawField(header.getName(), header.getBody()))
+                        .getParams()
+                        .stream()
+                        .anyMatch(parameter ->
+                                parameter.getName().equalsIgnoreCase("name") && "file".equals(parameter.getValue()));
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        int count;
+        try {
+            count = file.read(bytes, offset, length);
+        } catch (MimeIOException e) {
+            throw malformed();
+        }
+        if (count < 0) {
+            file = nullInputStream();
+            if (skipToFile()) {
+                throw invalid("it has several fields named file; upload one at a time");
+            }
+        }
+        return count;
+    }
+
+    private static Refusal malformed() {
+        return invalid("it is truncated or malformed");
+    }
+
+    private static Refusal invalid(String cause) {
+        return new Failure(400, "http/bad-request", "cannot read the multipart body: " + cause).refusal();
+    }
+}

@@ -1,0 +1,88 @@
+package io.ibid.server.filter;
+
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Method;
+import io.helidon.http.Status;
+import io.helidon.webserver.http.ServerResponse;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Lets web pages of other origins call the API, and answers their preflight requests. Allowing every origin is safe because a browser
+ * never adds a credential by itself: the server reads no cookies.
+ */
+public final class Cors implements Filter {
+    /** Stands for every origin. */
+    public static final String ANY = "*";
+
+    private static final Pattern ORIGIN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://[^/?#*@\\s]+");
+    private static final String METHODS = "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS";
+    private static final String HEADERS = "Authorization, Content-Type";
+    private static final String EXPOSED = "X-DITTO-TXN-ID, Retry-After, ETag, Accept-Ranges, Content-Range";
+    private static final String PREFLIGHT_LIFETIME_SECONDS = "1728000";
+
+    private final Set<String> origins;
+
+    /** @param origins each {@link #ANY} or of the form {@code https://app.example.com}; empty allows none */
+    public Cors(Collection<String> origins) {
+        this.origins =
+                origins.stream().map(origin -> origin.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whether a browser can send this as its {@code Origin}: a scheme, a host and perhaps a port. */
+    public static boolean isOrigin(String text) {
+        return ORIGIN.matcher(text).matches();
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        String origin = exchange.header(HeaderNames.ORIGIN);
+        if (origin == null) {
+            next.run();
+            return;
+        }
+        ServerResponse response = exchange.response();
+        response.headers().add(HeaderNames.VARY, "Origin");
+        boolean isAllowed = origins.contains(ANY) || origins.contains(origin.toLowerCase(Locale.ROOT));
+        if (isAllowed) {
+            response.header(HeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origins.contains(ANY) ? ANY : origin);
+            response.header(HeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED);
+        }
+        if (!isPreflight(exchange)) {
+            // Browsers name the origin of this server's own pages too, so the request is served. Without the headers
+            // above, a foreign page cannot read the response.
+            next.run();
+        } else if (isAllowed) {
+            allowPreflight(exchange, response);
+        } else {
+            throw new Failure(
+                            403,
+                            "http/origin-not-allowed",
+                            "pages of " + origin + " may not call this server; allow them with --cors-origin")
+                    .refusal();
+        }
+    }
+
+    private static boolean isPreflight(Exchange exchange) {
+        return exchange.request().prologue().method().equals(Method.OPTIONS)
+                && exchange.header(HeaderNames.ACCESS_CONTROL_REQUEST_METHOD) != null;
+    }
+
+    private static void allowPreflight(Exchange exchange, ServerResponse response) {
+        response.header(HeaderNames.ACCESS_CONTROL_ALLOW_METHODS, METHODS);
+        response.header(
+                HeaderNames.ACCESS_CONTROL_ALLOW_HEADERS,
+                exchange.request()
+                        .headers()
+                        .value(HeaderNames.ACCESS_CONTROL_REQUEST_HEADERS)
+                        .orElse(HEADERS));
+        response.header(HeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_LIFETIME_SECONDS);
+        response.status(Status.NO_CONTENT_204).send();
+    }
+}

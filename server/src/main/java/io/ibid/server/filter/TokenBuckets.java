@@ -1,0 +1,39 @@
+package io.ibid.server.filter;
+
+import static io.ibid.core.threshold.ListenerThreshold.RATE_LIMIT_CLIENTS;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * One token bucket for each client, stored as the time at which it is full again (the generic cell rate algorithm). When there are too many
+ * clients, the one that has been quiet for longest is forgotten, which refills its bucket. Thread-safe.
+ */
+final class TokenBuckets {
+    private final long tokenNanos;
+    private final long capacityNanos;
+    private final LongSupplier nanoTime;
+    private final SequencedMap<String, Long> fullAtNanos = new LinkedHashMap<>(16, 0.75f, true);
+
+    TokenBuckets(Rate rate, LongSupplier nanoTime) {
+        this.tokenNanos = TimeUnit.SECONDS.toNanos(rate.seconds()) / rate.requests();
+        this.capacityNanos = tokenNanos * rate.requests();
+        this.nanoTime = nanoTime;
+    }
+
+    /** Takes a token and returns 0, or returns the nanoseconds until the client has one. */
+    synchronized long take(String client) {
+        long now = nanoTime.getAsLong();
+        long usedNanos = Math.max(0, fullAtNanos.getOrDefault(client, now) - now) + tokenNanos;
+        if (usedNanos > capacityNanos) {
+            return usedNanos - capacityNanos;
+        }
+        fullAtNanos.put(client, now + usedNanos);
+        if (RATE_LIMIT_CLIENTS.isExceededBy(fullAtNanos.size())) {
+            fullAtNanos.pollFirstEntry();
+        }
+        return 0;
+    }
+}
