@@ -1,5 +1,7 @@
 package io.ibid;
 
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;
@@ -10,13 +12,15 @@ public final class DittoConnectionRequest {
     private final String peerKey;
     private final DittoConnectionType connectionType;
     private final DittoJsonSerializable.ObjectValue peerMetadata;
-    private final DittoJsonSerializable.ObjectValue identityServiceMetadata = Metadata.received("");
+    private final DittoJsonSerializable.ObjectValue identityServiceMetadata;
 
     /** @param metadata JSON, as the peer says it */
-    DittoConnectionRequest(String peerKey, DittoConnectionType connectionType, String metadata) {
+    DittoConnectionRequest(
+            String peerKey, DittoConnectionType connectionType, String metadata, Value.Struct identityMetadata) {
         this.peerKey = peerKey;
         this.connectionType = connectionType;
         this.peerMetadata = Metadata.received(metadata);
+        this.identityServiceMetadata = Metadata.received(Json.write(identityMetadata));
     }
 
     /** What names the device that asks, or is asked. */
@@ -71,7 +75,8 @@ public final class DittoConnectionRequest {
         return other instanceof DittoConnectionRequest that
                 && peerKey.equals(that.peerKey)
                 && connectionType == that.connectionType
-                && peerMetadata.equals(that.peerMetadata);
+                && peerMetadata.equals(that.peerMetadata)
+                && identityServiceMetadata.equals(that.identityServiceMetadata);
     }
 
     @Override

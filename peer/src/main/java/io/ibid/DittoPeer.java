@@ -1,6 +1,8 @@
 package io.ibid;
 
 import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +26,7 @@ public final class DittoPeer {
     DittoPeer(
             String peerKey,
             @Nullable PeerDescription told,
+            Value.Struct identityMetadata,
             boolean isConnectedToServer,
             List<DittoConnection> connections) {
         this.peerKey = peerKey;
@@ -33,7 +36,7 @@ public final class DittoPeer {
         this.isConnectedToServer = isConnectedToServer;
         this.isCompatible = version == null ? null : true;
         this.peerMetadata = Metadata.received(told == null ? "" : told.metadata());
-        this.identityServiceMetadata = Metadata.received("");
+        this.identityServiceMetadata = Metadata.received(Json.write(identityMetadata));
         this.connections = connections.stream()
                 .sorted(Comparator.comparing(DittoConnection::getId))
                 .toList();
@@ -112,7 +115,7 @@ public final class DittoPeer {
         return identityServiceMetadata.toMap();
     }
 
-    /** What the identity service certifies about it; empty without one. */
+    /** The {@code identityServiceMetadata} of the peer's login. Empty without a login, and for a peer that is not connected directly. */
     public DittoJsonSerializable.ObjectValue getIdentityServiceMetadataObject() {
         return identityServiceMetadata;
     }
@@ -132,6 +135,7 @@ public final class DittoPeer {
                 && isConnectedToServer == that.isConnectedToServer
                 && Objects.equals(isCompatible, that.isCompatible)
                 && peerMetadata.equals(that.peerMetadata)
+                && identityServiceMetadata.equals(that.identityServiceMetadata)
                 && connections.equals(that.connections);
     }
 

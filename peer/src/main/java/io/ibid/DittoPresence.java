@@ -2,6 +2,7 @@ package io.ibid;
 
 import static io.ibid.core.threshold.SdkThreshold.APP_PEER_METADATA_BYTES;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -71,7 +72,9 @@ public final class DittoPresence {
         return DittoPresenceGraph.of(
                 database.peerKey(),
                 Device.described(deviceName.get(), metadata.toJsonString()),
-                database.mesh().graph());
+                database.mesh().graph(),
+                database.sync().ownIdentityMetadata(),
+                database.sync()::identityMetadata);
     }
 
     /**
@@ -155,8 +158,11 @@ public final class DittoPresence {
                         handler == null
                                 ? null
                                 : (key, transport, told, answer) -> {
-                                    DittoConnectionRequest request =
-                                            new DittoConnectionRequest(key, DittoConnectionType.of(transport), told);
+                                    DittoConnectionRequest request = new DittoConnectionRequest(
+                                            key,
+                                            DittoConnectionType.of(transport),
+                                            told,
+                                            database.sync().identityMetadata(PeerKey.parse(key)));
                                     stages.callback(() -> answer(handler, request, answer));
                                 });
     }

@@ -1,10 +1,13 @@
 package io.ibid;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.value.Value;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +24,19 @@ public final class DittoPresenceGraph {
     }
 
     /** The mesh as the peer of this key sees it. */
-    static DittoPresenceGraph of(String own, PeerDescription self, PresenceGraph mesh) {
+    static DittoPresenceGraph of(
+            String own,
+            PeerDescription self,
+            PresenceGraph mesh,
+            Value.Struct ownIdentityMetadata,
+            Function<PeerKey, Value.Struct> identityMetadata) {
         return new DittoPresenceGraph(
-                new DittoPeer(own, self, mesh.hasServer(), connections(own, mesh.connections())),
+                new DittoPeer(own, self, ownIdentityMetadata, mesh.hasServer(), connections(own, mesh.connections())),
                 mesh.others().stream()
                         .map(member -> new DittoPeer(
                                 member.key().toString(),
                                 member.description(),
+                                identityMetadata.apply(member.key()),
                                 member.hasServer(),
                                 connections(member.key().toString(), member.connections())))
                         .sorted(Comparator.comparing(DittoPeer::getPeerKey))

@@ -6,6 +6,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.value.Value;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +28,11 @@ class PresenceGraphJsonTest {
                         false,
                         List.of(new Connection(PeerKey.parse(TILL), "tcp")))));
         DittoPresenceGraph graph = DittoPresenceGraph.of(
-                TILL, new PeerDescription("till-1", "Linux", "0.1.0", "{\"role\":\"till\"}"), mesh);
+                TILL,
+                new PeerDescription("till-1", "Linux", "0.1.0", "{\"role\":\"till\"}"),
+                mesh,
+                Value.Struct.EMPTY,
+                peer -> Value.Struct.EMPTY);
         try (InputStream golden = PresenceGraphJsonTest.class.getResourceAsStream("/presence-graph.json")) {
             assertThat(graph.toJson() + "\n").isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
         }

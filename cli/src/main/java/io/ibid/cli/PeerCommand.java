@@ -1,16 +1,17 @@
 package io.ibid.cli;
 
-import io.ibid.cli.config.Secret;
 import io.ibid.cli.config.SubscriptionQuery;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.ServerAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,13 +49,8 @@ final class PeerCommand implements Callable<Integer> {
                     "A peer's address or a server's URL (http, https, ws, wss) to connect to, retrying until it responds. Repeatable.")
     private List<String> connect = List.of();
 
-    @Option(
-            names = "--dev-token",
-            paramLabel = "T",
-            defaultValue = "development",
-            description = "Development token for logging in to the --connect servers. Default: development.")
-    @Secret
-    private String devToken;
+    @Mixin
+    private DeviceLoginOptions logins = new DeviceLoginOptions();
 
     @Option(
             names = "--subscribe",
@@ -86,11 +82,11 @@ final class PeerCommand implements Callable<Integer> {
     }
 
     /** Refuses at the start an address that this peer would never be allowed to dial. */
-    private static void requireAllowed(String address, boolean hasSharedKey) {
+    private static void requireAllowed(String address, boolean canAuthenticate) {
         try {
             if (ServerAddress.isUrl(address)) {
                 ServerAddress.parse(address).requireSafe();
-            } else if (!hasSharedKey) {
+            } else if (!canAuthenticate) {
                 PeerAddress.parse(address).resolveLoopback();
             }
         } catch (UnknownHostException notYet) {
@@ -116,13 +112,14 @@ final class PeerCommand implements Callable<Integer> {
             }
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
-        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null));
+        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null || !servers.isEmpty()));
+        Consumer<SyncControl> login = logins.forServers(servers);
         try (ServingProcess process = service.start(database, spec.commandLine())) {
+            process.configureSync(login);
             subscribe.forEach(process::subscribe);
             if (httpAddress != null) {
                 process.http(options.http(httpAddress));
             }
-            servers.forEach(server -> process.logIn(server, devToken));
             process.sync(listeners, connect);
             if (!connect.isEmpty() && subscribe.isEmpty()) {
                 spec.commandLine()

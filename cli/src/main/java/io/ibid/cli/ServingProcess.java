@@ -15,10 +15,9 @@ import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.CertificateAuthority;
-import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.Pem;
-import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.TlsChoice;
@@ -31,6 +30,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,9 +118,9 @@ final class ServingProcess implements AutoCloseable {
         }
     }
 
-    /** Sessions with the server begin with a login by this token. */
-    void logIn(ServerAddress server, String developmentToken) {
-        database.sync().logins().use(server, Logins.DEVELOPMENT, developmentToken);
+    /** Applies options that must be in force before a port opens. */
+    void configureSync(Consumer<SyncControl> options) {
+        options.accept(database.sync());
     }
 
     /** Listens for peers and dials peers. */

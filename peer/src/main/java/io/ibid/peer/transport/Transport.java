@@ -10,6 +10,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -167,6 +168,17 @@ public final class Transport implements Links, AutoCloseable {
     /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. Not on the loop. */
     public boolean canAuthenticate() {
         return tls.hasSharedKey() || identity().isValid();
+    }
+
+    /** The identity service's metadata of a peer that is authenticated on one of the links; empty for any other. Does not block. */
+    public Value.Struct identityMetadata(PeerKey peer) {
+        for (WireLink link : links.keySet()) {
+            WireLink.Remote remote = link.remote();
+            if (remote != null && remote.key().equals(peer)) {
+                return remote.metadata();
+            }
+        }
+        return Value.Struct.EMPTY;
     }
 
     /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are closed. */

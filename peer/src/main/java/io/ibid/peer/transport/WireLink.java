@@ -6,9 +6,12 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES
 import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_WRITE_BATCH_BYTES;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.Threshold;
+import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +69,12 @@ final class WireLink implements Link {
     private @Nullable Handler handler;
     private boolean closing;
     private volatile @Nullable String reason;
+    private volatile @Nullable Remote remote;
     /** Closed while reading is paused. */
     private volatile CountDownLatch readable = new CountDownLatch(0);
+
+    /** @param metadata what the identity service says about the peer */
+    record Remote(PeerKey key, Value.Struct metadata) {}
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Outgoing(byte[] frame, boolean compressible) {}
@@ -173,7 +180,15 @@ final class WireLink implements Link {
 
     @Override
     public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-        return wire.authenticate(peerKey, claimsServer, credential).encode();
+        Grant grant = wire.authenticate(peerKey, claimsServer, credential);
+        remote = new Remote(PeerKey.of(peerKey), grant.metadata());
+        return grant.encode();
+    }
+
+    /** Null until the remote peer is authenticated. Any thread. */
+    @Nullable
+    Remote remote() {
+        return remote;
     }
 
     @Override

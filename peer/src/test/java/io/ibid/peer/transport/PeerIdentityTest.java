@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.runtime.LogLines;
@@ -28,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whom a peer accepts on its TCP links, and with which role. */
 @Tag("slow")
-@Timeout(90)
+@Timeout(60)
 class PeerIdentityTest {
     private static final List<String> ANY_PORT = List.of("127.0.0.1:0");
     private static final String PROVIDER = "shops";
@@ -242,6 +244,7 @@ class PeerIdentityTest {
                 .setDiscovered(
                         List.of(PeerAddress.parse(server.sync().listening().getFirst())));
         assertThat(isServerFor(discovering, server)).isFalse();
+        awaitError(discovering, "not known to be a server");
 
         OpenDatabase dialled = listening(device());
         assertThat(isServerFor(dialled, dial(server(), dialled))).isFalse();
@@ -304,6 +307,46 @@ class PeerIdentityTest {
         });
         connections.take();
         assertFlows(device, other, "a");
+    }
+
+    /** Everything may be written, and these orders may be read. */
+    private static Permissions reading(List<String> ids) {
+        Value rules = new Value.Array(
+                ids.stream().<Value>map(id -> Value.of("_id == '" + id + "'")).toList());
+        return Permissions.parse(
+                (Value.Struct) Json.parse("{\"write\":{\"everything\":true},\"read\":{\"everything\":false,"
+                        + "\"queriesByCollection\":{\"orders\":" + Json.write(rules) + "}}}"));
+    }
+
+    @Test
+    void the_permissions_are_those_of_the_newest_certificate_even_if_they_exceed_a_tls_message() throws Exception {
+        OpenDatabase source = listening(loggedIn(PROVIDER));
+        insert(source, "b");
+        List<String> many = new ArrayList<>(List.of("a", "d"));
+        IntStream.range(0, 500).forEach(n -> many.add("x".repeat(100) + n));
+        OpenDatabase device = device();
+        service.logIn(device, PROVIDER, grant(reading(many), System.currentTimeMillis()));
+        assertFlows(source, dial(device, source), "a");
+        assertThat(has(device, "b")).isFalse();
+
+        service.logIn(device, PROVIDER, grant(reading(List.of("b", "c")), System.currentTimeMillis()));
+        await(() -> has(device, "b"));
+        insert(source, "d");
+        assertFlows(source, device, "c");
+        assertThat(has(device, "d")).isFalse();
+    }
+
+    @Test
+    void a_certificate_that_expires_ends_its_link_until_the_next_login() throws Exception {
+        OpenDatabase source = listening(loggedIn(PROVIDER));
+        OpenDatabase device = device();
+        service.logIn(device, PROVIDER, grant(Permissions.ALL, System.currentTimeMillis() - HOUR_MS + 1_500));
+        awaitError(dial(device, source), "expired");
+        insert(source, "late");
+        assertThat(has(device, "late")).isFalse();
+
+        service.logIn(device, PROVIDER);
+        await(() -> has(device, "late"));
     }
 
     @Test

@@ -75,7 +75,9 @@ final class RemoteSubscriptions {
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
             if (!context.remote().isServer()) {
-                throw new ProtocolException("SUBS for all collections from a peer that is not a server");
+                throw new ProtocolException(
+                        "SUBS for all collections from a peer that is not known to be a server; a server needs a"
+                                + " certificate with that role, or must be dialled at a configured address");
             }
             return new RemoteSubscription(context.remote(), added.id(), null, 0, snapshot.commitId());
         }

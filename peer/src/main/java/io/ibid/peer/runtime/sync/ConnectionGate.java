@@ -66,18 +66,20 @@ public final class ConnectionGate implements Links {
     /** What the first frame of a partner says of it. */
     private record Hello(String peerKey, String metadata) {
 
-        /** Null when it is no greeting. */
-        static @Nullable Hello of(byte[] frame) {
+        /** Null when the frame is no HELLO, or the link rejects its credential: the application is asked about authenticated peers only. */
+        static @Nullable Hello of(byte[] frame, Link link) {
             try {
                 FrameReader reader = new FrameReader();
                 reader.open(frame);
-                return reader.next() instanceof Message.Hello hello
-                        ? new Hello(
-                                PeerKey.of(hello.peerKey()).toString(),
-                                new String(FrameReader.introduction(frame), StandardCharsets.UTF_8))
-                        : null;
+                if (!(reader.next() instanceof Message.Hello hello)) {
+                    return null;
+                }
+                link.authenticate(hello.peerKey(), hello.isServer(), hello.credential());
+                return new Hello(
+                        PeerKey.of(hello.peerKey()).toString(),
+                        new String(FrameReader.introduction(frame), StandardCharsets.UTF_8));
             } catch (IbidException e) {
-                log.debug("the first frame is not a handshake: {}", e.getMessage());
+                log.debug("the first frame is not a valid handshake: {}", e.getMessage());
                 return null;
             }
         }
@@ -112,7 +114,7 @@ public final class ConnectionGate implements Links {
         }
 
         private void ask(byte[] frame) {
-            Hello hello = Hello.of(frame);
+            Hello hello = Hello.of(frame, link);
             if (hello == null) { // the session has the words for whatever this is
                 answer(true, "");
                 return;

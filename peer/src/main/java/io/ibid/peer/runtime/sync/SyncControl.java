@@ -1,7 +1,9 @@
 package io.ibid.peer.runtime.sync;
 
+import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
@@ -12,6 +14,7 @@ import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.PeerCredential;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.Wire;
@@ -20,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -52,6 +56,10 @@ public final class SyncControl {
     /** Loop only. */
     private final Set<String> dialled = new LinkedHashSet<>();
 
+    private final Object publishing = new Object();
+    /** The credential that the core knows of; guarded by {@link #publishing}. */
+    private @Nullable PeerCredential published;
+
     private List<String> configured = List.of();
     private List<String> discovered = List.of();
     private Phase phase = Phase.STOPPED;
@@ -74,6 +82,21 @@ public final class SyncControl {
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
                 .orElseThrow();
+        transport.whenCredentialChanges(this::publishCredential);
+    }
+
+    /** Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order. */
+    private void publishCredential() {
+        synchronized (publishing) {
+            PeerCredential credential = transport.credential();
+            if (!Objects.equals(credential, published)) {
+                published = credential;
+                Login login = credential == null
+                        ? Login.NONE
+                        : new Login(credential.grant(), List.of(credential.authorityKey()));
+                loop.execute(() -> database.setLogin(login));
+            }
+        }
     }
 
     /**
@@ -89,6 +112,17 @@ public final class SyncControl {
     /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
     public boolean hasCredential() {
         return transport.canAuthenticate();
+    }
+
+    /** What the identity service says about a peer that is connected directly, or waits for approval; empty for any other. Any thread. */
+    public Value.Struct identityMetadata(PeerKey peer) {
+        return transport.identityMetadata(peer);
+    }
+
+    /** What the identity service says about this peer; empty without a login. */
+    public Value.Struct ownIdentityMetadata() {
+        PeerCredential credential = transport.credential();
+        return credential == null ? Value.Struct.EMPTY : credential.grant().metadata();
     }
 
     /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
@@ -141,6 +175,7 @@ public final class SyncControl {
             return;
         }
         List<String> addresses = normalized(connect);
+        publishCredential();
         try {
             new LinkedHashSet<>(listen).forEach(this::open);
         } catch (RuntimeException e) {

@@ -1,0 +1,74 @@
+package io.ibid.cli;
+
+import io.ibid.cli.config.Secret;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.TrustedCertificates;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code peer} that say how it logs in at its servers, and how it recognizes them. */
+final class DeviceLoginOptions {
+    @Option(
+            names = "--login",
+            paramLabel = "PROVIDER:TOKEN",
+            description =
+                    "Log in to the --connect servers with a token for one of their providers. Other peers then need a login"
+                            + " too, and may be on other machines.")
+    @Secret
+    private @Nullable String login;
+
+    @Option(
+            names = "--dev-token",
+            paramLabel = "T",
+            description = "Development token for logging in to the --connect servers. Default: development.")
+    @Secret
+    private @Nullable String devToken;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description =
+                    "PEM file of the CA to trust for https and wss servers, such as the server's DIR/ca.pem. Default: the"
+                            + " system's CAs.")
+    private @Nullable Path ca;
+
+    /** Checks the options before anything is opened, and returns what applies them to the open database. */
+    Consumer<SyncControl> forServers(List<ServerAddress> servers) {
+        if (servers.isEmpty() && (login != null || ca != null)) {
+            throw CommandFailure.usage((login != null ? "--login" : "--ca") + " can only be used with --connect URL");
+        }
+        if (login != null && devToken != null) {
+            throw CommandFailure.usage("--login cannot be combined with --dev-token");
+        }
+        String text =
+                login != null ? login : Logins.DEVELOPMENT + ":" + Objects.requireNonNullElse(devToken, "development");
+        int colon = text.indexOf(':');
+        if (colon <= 0) {
+            throw CommandFailure.usage("--login needs a provider's name, a colon and a token: PROVIDER:TOKEN");
+        }
+        SSLContext trust = trust();
+        return sync -> {
+            if (trust != null) {
+                sync.trustServers(trust);
+            }
+            servers.forEach(server -> sync.logins().use(server, text.substring(0, colon), text.substring(colon + 1)));
+        };
+    }
+
+    private @Nullable SSLContext trust() {
+        try {
+            return ca == null ? null : TrustedCertificates.read(ca);
+        } catch (IbidException e) {
+            throw CommandFailure.usage("--ca: " + e.getMessage());
+        }
+    }
+}
