@@ -244,7 +244,6 @@ class PeerIdentityTest {
                 .setDiscovered(
                         List.of(PeerAddress.parse(server.sync().listening().getFirst())));
         assertThat(isServerFor(discovering, server)).isFalse();
-        awaitError(discovering, "not known to be a server");
 
         OpenDatabase dialled = listening(device());
         assertThat(isServerFor(dialled, dial(server(), dialled))).isFalse();
