@@ -12,6 +12,7 @@ import io.ibid.server.http.Limit;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -81,11 +82,16 @@ public final class AttachmentHandler {
     }
 
     private static void send(Exchange exchange, int status, HeldContent content, ByteRange range) {
-        exchange.sendUncompressed(status, BYTES, range.end() - range.start(), out -> copy(content, range, out));
+        exchange.sendUncompressed(
+                status, BYTES, range.end() - range.start(), out -> copy(content, range, exchange.principal(), out));
     }
 
-    private static void copy(HeldContent content, ByteRange range, OutputStream out) throws IOException {
+    private static void copy(HeldContent content, ByteRange range, Principal principal, OutputStream out)
+            throws IOException {
         for (long offset = range.start(); offset < range.end(); offset += PIECE_BYTES) {
+            if (!principal.isValid()) {
+                throw new IOException("the credential of " + principal.name() + " has expired or was revoked");
+            }
             out.write(content.read(offset, (int) Math.min(PIECE_BYTES, range.end() - offset)));
         }
     }
@@ -108,6 +114,7 @@ public final class AttachmentHandler {
 
     private Value store(Exchange exchange, InputStream file) {
         try (HeldContent content = databases.of(exchange.database()).addAttachment(file)) {
+            exchange.principal().requireValid();
             return Value.Struct.builder()
                     .put("id", Value.of(content.id().toString()))
                     .put("len", Value.of(content.length()))

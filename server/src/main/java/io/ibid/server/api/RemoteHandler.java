@@ -44,6 +44,7 @@ public final class RemoteHandler {
                     .refusal();
         }
         try (Answer answer = run(exchange)) {
+            principal.requireValid(); // devices may have taken long to respond
             exchange.send(answer, Format.JSON);
         }
     }

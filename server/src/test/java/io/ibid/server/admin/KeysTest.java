@@ -1,12 +1,18 @@
 package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +22,7 @@ import java.time.Instant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +191,22 @@ final class KeysTest {
         assertThat(outcome(server.call("POST", "/api/v5/keys", body)))
                 .startsWith("400")
                 .contains(cause);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_download_ends_when_its_key_is_revoked() throws Exception {
+        String key = create("'name': 'downloader', 'role': 'read'");
+        // More than the sockets' buffers hold, so that the server is still sending at the revocation.
+        try (HeldContent video = server.database.attachments().add(new ByteArrayInputStream(new byte[24 << 20]))) {
+            HttpRequest request = HttpRequest.newBuilder(server.uri("/api/v5/attachments/" + video.id()))
+                    .header("Authorization", key)
+                    .build();
+            HttpResponse<InputStream> response = server.client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+            assertThat(response.statusCode()).isEqualTo(200);
+            server.call("DELETE", "/api/v5/keys/downloader", null);
+            assertThatIOException().isThrownBy(() -> response.body().transferTo(OutputStream.nullOutputStream()));
+        }
     }
 
     @Test
