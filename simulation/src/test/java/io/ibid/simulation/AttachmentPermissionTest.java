@@ -10,6 +10,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentToken;
@@ -136,6 +137,9 @@ class AttachmentPermissionTest {
                         failure -> assertThat(failure).isNull());
         insertAs(Shops.of("b"), "b/2", photo);
         assertThat(mayDownload(Shops.of("b"), photo)).isTrue();
+        try (Published now = Lab.process(server).database().published()) {
+            assertThat(Check.run(now.image().snapshot())).isEmpty();
+        }
     }
 
     private void insertAs(Permissions author, String id, Content content) {

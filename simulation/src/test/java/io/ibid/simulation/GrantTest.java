@@ -13,12 +13,17 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -157,6 +162,42 @@ class GrantTest {
         database.setLogin(Login.NONE);
         lab.run(3_000);
         assertThat(text(device, "b/1")).isEqualTo("of b");
+    }
+
+    @Test
+    void a_server_that_cannot_prove_its_role_syncs_like_a_device() {
+        SimulatedPeer device = lab.peer(false);
+        device.believesServers = false;
+        lab.start(device, List.of(), ALL_PHOTOS);
+        Database database = Lab.process(device).database();
+        database.sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("pay", SyncScope.BIG_PEER_ONLY))));
+        database.presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));
+        lab.write(device, t -> Lab.insert(t, "pay", "1"));
+        shops.put(device, "a/1", "from the device");
+        SimulatedPeer unproven = lab.peer(true);
+        lab.start(unproven, List.of(device));
+        shops.put(unproven, "a/2", "from the server");
+        lab.run(10_000);
+        assertThat(List.of(text(unproven, "a/1"), text(device, "a/2")))
+                .containsExactly("from the device", "from the server");
+        assertThat(Lab.knows(unproven, "pay", "1")).isFalse();
+        assertThat(database.sync().peers().serverHas()).isZero();
+        assertThat(Shops.lastError(unproven, device)).isEmpty();
+    }
+
+    @Test
+    void a_subscription_to_an_unreadable_collection_is_logged_once_on_each_side() {
+        List<String> warnings = Warnings.of("io.ibid.core.sync", () -> {
+            SimulatedPeer device = shops.device(Shops.of("a"), server);
+            lab.subscribe(device, "SELECT * FROM pay");
+            lab.run(1_000);
+            lab.subscribe(device, "SELECT * FROM pay WHERE x = 1");
+            lab.run(1_000);
+        });
+        assertThat(warnings)
+                .filteredOn(text -> text.contains("matches nothing"))
+                .hasSize(2)
+                .allMatch(text -> text.contains("collection pay"));
     }
 
     @Test

@@ -99,6 +99,8 @@ final class ForbiddenDocuments {
         }
     }
 
+    private record Positions(long head, long serverHas) {}
+
     /** What one scan has found. Filled off the loop. */
     private static final class Findings {
         /** Each with the commit of its last change. */
@@ -117,6 +119,9 @@ final class ForbiddenDocuments {
         /** No document that must go has its last change at or before this commit. */
         private long cleanUpTo;
 
+        /** The positions at the last scan that found nothing to evict. Until they move, another scan would find the same. */
+        private @Nullable Positions idleAt;
+
         Sweep(Permissions permissions, long rulesSince) {
             this.permissions = permissions;
             this.rulesSince = rulesSince;
@@ -131,6 +136,11 @@ final class ForbiddenDocuments {
             if (current != this) {
                 return;
             }
+            Positions positions = new Positions(head(), database.sync().peers().serverHas());
+            if (positions.equals(idleAt)) {
+                scheduleScan();
+                return;
+            }
             Predicate<ChangeEntry> isElsewhere = isElsewhere();
             Published published = database.published();
             Findings findings = new Findings();
@@ -140,6 +150,7 @@ final class ForbiddenDocuments {
                     retry(failure);
                 } else if (current == this) {
                     cleanUpTo = findings.cleanUpTo;
+                    idleAt = findings.evictable.isEmpty() ? positions : null;
                     evict(findings);
                 }
             });

@@ -70,6 +70,9 @@ public final class SimulatedPeer {
     /** From the next start on. */
     public int frameBytesMax = 1 << 20;
 
+    /** Whether a remote peer without a login is believed to be a server, from its next session on. */
+    public boolean believesServers = true;
+
     /** The {@code stale_peer_policy} from the next start on. */
     public String stalePeerPolicy = "QUARANTINE";
 
@@ -285,7 +288,7 @@ public final class SimulatedPeer {
         @Override
         public Grant authenticate(boolean claimsServer, byte[] credential) {
             if (credential.length == 0) {
-                return weakened(Grant.unrestricted(claimsServer), withoutLogin);
+                return weakened(Grant.unrestricted(claimsServer && believesServers), withoutLogin);
             }
             Grant shown = Grant.decode(credential);
             return weakened(shown, shown.permissions());

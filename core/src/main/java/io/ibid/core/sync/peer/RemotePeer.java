@@ -9,10 +9,17 @@ import io.ibid.core.sync.wire.Message;
  * A remote peer as its HELLO and its credential describe it. Immutable.
  *
  * @param grant what the transport has verified
+ * @param claimsServer whether its HELLO says that it is a server, which earns it no rights
  * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
  * @param capabilities the capability bits of {@link Message.Hello}
  */
-public record RemotePeer(PeerKey peerKey, StoreId storeId, Grant grant, long tombstoneTtlHours, long capabilities) {
+public record RemotePeer(
+        PeerKey peerKey,
+        StoreId storeId,
+        Grant grant,
+        boolean claimsServer,
+        long tombstoneTtlHours,
+        long capabilities) {
     private static final long HOUR_MS = 3_600_000;
 
     public boolean isServer() {

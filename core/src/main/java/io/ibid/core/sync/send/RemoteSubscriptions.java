@@ -74,10 +74,10 @@ final class RemoteSubscriptions {
 
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
-            if (!context.remote().isServer()) {
-                throw new ProtocolException(
-                        "SUBS for all collections from a peer that is not known to be a server; a server needs a"
-                                + " certificate with that role, or must be dialled at a configured address");
+            // A server that cannot prove its role asks all the same. It is served like a device.
+            if (!context.remote().claimsServer()
+                    || !context.remote().grant().permissions().readsEverything()) {
+                throw new ProtocolException("SUBS for all collections from a peer that is not a server");
             }
             return new RemoteSubscription(context.remote(), added.id(), null, 0, snapshot.commitId());
         }

@@ -100,6 +100,7 @@ final class Handshake {
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
                 authenticate(hello),
+                hello.isServer(),
                 hello.tombstoneTtlHours(),
                 hello.capabilities());
     }

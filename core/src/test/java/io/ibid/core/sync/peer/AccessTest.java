@@ -3,12 +3,15 @@ package io.ibid.core.sync.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AccessTest {
@@ -18,7 +21,7 @@ class AccessTest {
 
     private static RemotePeer partner(boolean isServer) {
         return new RemotePeer(
-                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), Grant.unrestricted(isServer), 0, 0);
+                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), Grant.unrestricted(isServer), isServer, 0, 0);
     }
 
     private static DocumentKey told(String peer) {
@@ -55,5 +58,16 @@ class AccessTest {
         assertThat(access.mayRead(partner(true), told("another"))).isTrue();
         assertThat(access.mayReadAll(partner(true), DocumentKey.SMALL_PEER_INFO))
                 .isTrue();
+    }
+
+    @Test
+    void a_login_without_permissions_still_exchanges_its_information() {
+        Grant none = new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, false, 1, Grant.NEVER);
+        RemotePeer device = new RemotePeer(OWN, new StoreId(0, 1), none, false, 0, 0);
+        access.setLogin(new Login(none, List.of()));
+        DocumentKey own = told(OWN.toString());
+        assertThat(List.of(access.mayRead(device, own), access.mayWrite(device, own), access.mayReceive(own)))
+                .containsOnly(true);
+        assertThat(access.mayCompare(device, told("another"))).isFalse();
     }
 }
