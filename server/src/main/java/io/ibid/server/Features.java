@@ -13,10 +13,12 @@ import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.Readiness;
 import io.ibid.server.api.AttachmentHandler;
-import io.ibid.server.api.ExecuteHandler;
+import io.ibid.server.api.LegacyHandler;
+import io.ibid.server.api.ObserveHandler;
 import io.ibid.server.api.RemoteHandler;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.StatementPool;
+import io.ibid.server.api.StatementRequests;
 import io.ibid.server.audit.AuditHandler;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.FailureAudit;
@@ -97,8 +99,23 @@ final class Features {
     private void addData(PerDatabase<ServedDatabase> served) {
         StatementPool pool = new StatementPool("http");
         closeOnStop.accept(pool);
-        ExecuteHandler statements = new ExecuteHandler(served, pool, audit);
+        StatementRequests statements = new StatementRequests(served, pool, audit);
         routes.add(Route.database(POST, "/api/v4|v5/store/execute", Role.READ, statements::execute));
+
+        ObserveHandler observers = new ObserveHandler(statements);
+        closeOnStop.accept(observers);
+        drain.endStreamsWith(observers::close);
+        routes.add(Route.database(POST, "/api/v4|v5/store/observe", Role.READ, observers::observe));
+
+        LegacyHandler legacy = new LegacyHandler(statements);
+        routes.add(Route.database(POST, "/api/v4|v5/store/find", Role.READ, legacy::find)
+                .withErrors(LegacyHandler::sendError));
+        routes.add(Route.database(POST, "/api/v4|v5/store/findbyid", Role.READ, legacy::findById)
+                .withErrors(LegacyHandler::sendError));
+        routes.add(Route.database(POST, "/api/v4|v5/store/count", Role.READ, legacy::count)
+                .withErrors(LegacyHandler::sendError));
+        routes.add(Route.database(POST, "/api/v4|v5/store/write", Role.WRITE, legacy::write)
+                .withErrors(LegacyHandler::sendWriteError));
 
         RemoteHandler remote = new RemoteHandler(served, audit);
         routes.add(Route.database(POST, "/api/v4|v5/sync/remote_execute", Role.READ, remote::execute)

@@ -33,6 +33,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.admin.BackupRouteTest;
+import io.ibid.server.api.ObserveTest;
 import io.ibid.server.auth.ApiKey;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -83,6 +84,7 @@ final class ServerThresholdTest {
         remoteQueriesAreBounded();
         aBusyServerDelaysADeviceAndLosesNothing();
         scansOfAnyPaceGiveAllRows();
+        ObserveTest.streamsAreBoundedAndFreed(directory.resolve("observe"), production);
         assertThatThrownBy(() -> withTuning(production, () -> ApiKey.of("short")))
                 .hasMessageContaining("16 characters");
 

@@ -58,6 +58,14 @@ public enum ServerThreshold implements Threshold {
     RUNNING_BACKUPS(Range.limit(2)),
     /** Time without progress after which either side gives up a backup. */
     BACKUP_STALL_MS(Range.limit(60_000)),
+    /** Open streams of {@code store/observe}; a further one gets 503. */
+    HTTP_OBSERVE_STREAMS(Range.limit(1_024)),
+    /** Size of a request to {@code store/observe}, whose statement and arguments stay in memory while the stream is open. */
+    HTTP_OBSERVE_BODY_BYTES(Range.limit(64 << 10)),
+    /** Time without an event after which a stream sends a heartbeat; proxies close idle connections after 30 to 60 s. */
+    HTTP_OBSERVE_HEARTBEAT_MS(Range.limit(15_000)),
+    /** Time for which one write to a stream may block; then the connection is closed. */
+    HTTP_OBSERVE_WRITE_TIMEOUT_MS(Range.limit(75_000)),
     /** Length that an API key must have. */
     API_KEY_MIN_CHARS(Range.limit(16)),
     /** Size of the body of a login request. */

@@ -4,6 +4,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Row;
 import io.ibid.server.http.Warning;
@@ -54,7 +55,12 @@ public interface ServedDatabase {
      * @param cancelled asked now and then; true when nobody waits for the answer any more
      * @param principal on whose behalf the statement runs
      */
-    record Terms(boolean strict, long timeoutMs, BooleanSupplier cancelled, Principal principal) {}
+    record Terms(boolean strict, long timeoutMs, BooleanSupplier cancelled, Principal principal) {
+        ExecuteOptions options() {
+            return new ExecuteOptions(
+                    strict, timeoutMs, cancelled, principal.role().caller(), principal.permissions());
+        }
+    }
 
     /** An executed statement; closing it lets its snapshot go. */
     interface Outcome extends AutoCloseable {

@@ -9,7 +9,6 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.http.QueryType;
@@ -36,14 +35,11 @@ public final class ServedOpenDatabase implements ServedDatabase {
 
     @Override
     public Outcome execute(String statement, Value.Struct arguments, Terms terms) {
-        return new Executed(database.execute(
-                statement,
-                arguments,
-                new ExecuteOptions(
-                        terms.strict(),
-                        terms.timeoutMs(),
-                        terms.cancelled(),
-                        terms.principal().role().caller())));
+        return outcome(database.execute(statement, arguments, terms.options()));
+    }
+
+    static Outcome outcome(Execution execution) {
+        return new Executed(execution);
     }
 
     @Override

@@ -2,13 +2,11 @@ package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_CHECK_INTERVAL_ROWS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.http.Answer;
-import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
@@ -17,61 +15,47 @@ import io.ibid.server.http.Row;
 import io.ibid.server.http.Spool;
 import io.ibid.server.http.StatementAnswer;
 import io.ibid.server.http.Summary;
-import io.ibid.server.routing.Principal;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the pool's threads do: parse a body, run its statement, spool the rows. Never throws: whatever goes wrong becomes the answer.
- * Immutable.
+ * What the pool's threads do: parse a body, run its statement, spool the rows. Immutable.
  */
 final class StatementRunner {
 
     private final LongRunners longRunners = new LongRunners(Runtime.getRuntime().availableProcessors());
 
-    /**
-     * How one request wants its statement run and answered.
-     *
-     * @param cancelled true when nobody waits for the answer any more
-     */
-    record Job(
-            ServedDatabase database,
-            Principal principal,
-            boolean strict,
-            Format bodyFormat,
-            Format format,
-            Deadline deadline,
-            BooleanSupplier cancelled,
-            StatementAudit audit) {}
-
-    Answer run(byte[] body, Job job) {
+    /** Never throws: whatever goes wrong becomes the answer. */
+    Answer run(byte[] body, Job job, StatementAudit audit) {
         ExecuteRequest request;
         try {
             request = ExecuteRequest.of(job.bodyFormat().parse(body));
         } catch (RuntimeException | StackOverflowError e) {
             return Answer.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
         }
-        Spool rows = new Spool(job.database().scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
-        try {
-            Summary summary = run(request, job, rows);
-            job.audit().onFinished(request.statement(), null);
-            return new StatementAnswer(summary, rows);
+        try (ServedDatabase.Outcome outcome =
+                job.database().execute(request.statement(), request.arguments(), job.terms())) {
+            Answer answer = answer(outcome, job);
+            audit.onFinished(request.statement(), null);
+            return answer;
         } catch (Throwable e) { // the pool thread lives on; errors of the virtual machine reach the log and the client
-            rows.close();
             QueryType type = e instanceof IbidException || e instanceof Refusal
                     ? job.database().typeOf(request.statement())
                     : QueryType.UNKNOWN;
             Failure failure = Failure.of(e, job.deadline());
-            job.audit().onFinished(request.statement(), failure);
+            audit.onFinished(request.statement(), failure);
             return Answer.failed(type, failure);
         }
     }
 
-    private Summary run(ExecuteRequest request, Job job, Spool rows) {
-        ServedDatabase.Terms terms = new ServedDatabase.Terms(
-                job.strict(), Math.max(1, job.deadline().remainingMs()), job.cancelled(), job.principal());
-        try (ServedDatabase.Outcome outcome = job.database().execute(request.statement(), request.arguments(), terms)) {
-            int count = outcome.type() == QueryType.MUTATION ? spoolAll(outcome, job, rows) : spool(outcome, job, rows);
-            return new Summary(
+    /** Reads the outcome's rows into an answer. */
+    Answer answer(ServedDatabase.Outcome outcome, Job job) {
+        Spool rows = job.newSpool();
+        try {
+            int count = outcome.type() == QueryType.MUTATION
+                    ? spoolAll(outcome, job, rows)
+                    : spool(outcome::next, job, rows);
+            Summary summary = new Summary(
                     outcome.type(),
                     outcome.commitId(),
                     count,
@@ -79,6 +63,10 @@ final class StatementRunner {
                     null,
                     outcome.warnings(),
                     outcome.totalWarnings());
+            return new StatementAnswer(summary, rows);
+        } catch (Throwable e) {
+            rows.close();
+            throw e;
         }
     }
 
@@ -93,32 +81,24 @@ final class StatementRunner {
         return count;
     }
 
-    private int spool(ServedDatabase.Outcome outcome, Job job, Spool rows) {
+    /** Encodes rows up to the first null, within the limits of a read, and returns their number. */
+    int spool(Supplier<@Nullable Row> source, Job job, Spool rows) {
         Format.RowEncoder encoder = job.format().rows();
         int count = 0;
         try (LongRunners.Pace pace = longRunners.begin()) {
-            for (Row row = outcome.next(); row != null; row = outcome.next()) {
+            for (Row row = source.get(); row != null; row = source.get()) {
                 byte[] encoded = encoder.encode(row);
                 if (HTTP_RESPONSE_BYTES.isExceededBy(rows.size() + encoded.length)) {
                     throw tooLarge(count);
                 }
                 rows.write(encoded);
                 if (HTTP_CHECK_INTERVAL_ROWS.observe(++count % HTTP_CHECK_INTERVAL_ROWS.value() == 0)) {
-                    check(job);
+                    job.check();
                     pace.keep();
                 }
             }
         }
         return count;
-    }
-
-    private static void check(Job job) {
-        if (job.deadline().hasPassed()) {
-            throw Failure.timeout(job.deadline()).refusal();
-        }
-        if (job.cancelled().getAsBoolean()) {
-            throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled: the client disconnected");
-        }
     }
 
     private static IbidException tooLarge(int count) {

@@ -79,6 +79,26 @@ final class CborFormat implements Format {
         pieces.accept(out.toByteArray());
     }
 
+    @Override
+    public byte[] encode(Value value) {
+        return Cbor.encode(value);
+    }
+
+    @Override
+    public byte[] openList(Value.Struct members, String name, int count) {
+        ByteWriter out = new ByteWriter(64);
+        prefix(out, MAP, members.size() + 1);
+        for (int i = 0; i < members.size(); i++) {
+            entry(out, members.name(i), members.value(i));
+        }
+        key(out, name);
+        prefix(out, ARRAY, count);
+        return out.toByteArray();
+    }
+
+    @Override
+    public void closeList(Consumer<byte[]> pieces) {} // the head has the length
+
     private static Value error(@Nullable Failure failure) {
         return failure == null
                 ? Value.Struct.EMPTY

@@ -65,7 +65,8 @@ public record Failure(int status, String code, String description, Map<String, S
         if (status == 500) {
             LOG.error("A request failed", cause);
         }
-        return new Failure(status, known.code().text(), String.valueOf(known.getMessage()));
+        Failure failure = new Failure(status, known.code().text(), String.valueOf(known.getMessage()));
+        return status == 401 ? failure.with("WWW-Authenticate", "Bearer") : failure;
     }
 
     public static Failure timeout(Deadline deadline) {

@@ -29,6 +29,14 @@ public sealed interface Format permits JsonFormat, CborFormat {
     /** In pieces of about {@code HTTP_IDS_PIECE_BYTES}, since it may name millions of ids. */
     void tail(Summary summary, Consumer<byte[]> pieces);
 
+    byte[] encode(Value value);
+
+    /** What stands before the rows of an object that has these members, at least one, and then a list of so many rows. */
+    byte[] openList(Value.Struct members, String name, int count);
+
+    /** What stands after those rows. */
+    void closeList(Consumer<byte[]> pieces);
+
     /** Encodes one row after the other, with what stands between them. */
     interface RowEncoder {
         byte[] encode(Row row);

@@ -85,6 +85,24 @@ final class JsonFormat implements Format {
                 .append('}')));
     }
 
+    @Override
+    public byte[] encode(Value value) {
+        return Json.write(value).getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public byte[] openList(Value.Struct members, String name, int count) {
+        StringBuilder out = new StringBuilder(Json.write(members));
+        out.setCharAt(out.length() - 1, ',');
+        Json.append(out, Value.of(name));
+        return utf8(out.append(":["));
+    }
+
+    @Override
+    public void closeList(Consumer<byte[]> pieces) {
+        pieces.accept(new byte[] {']', '}'});
+    }
+
     private static byte[] utf8(StringBuilder text) {
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }

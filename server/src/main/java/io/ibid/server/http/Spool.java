@@ -106,7 +106,7 @@ public final class Spool implements AutoCloseable {
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    /** Sends everything, in pieces of the size of the buffer. Once. */
+    /** Sends everything, in pieces of the size of the buffer. Nothing may be written afterwards. */
     public void sendTo(OutputStream out) throws IOException {
         FileChannel source = file;
         if (source == null) {

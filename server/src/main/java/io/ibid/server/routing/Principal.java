@@ -25,9 +25,13 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /** @throws Refusal 401 if the credential has expired or was revoked since the request began */
     public void requireValid() {
         if (!isValid()) {
-            throw Failure.unauthorized("the credential of " + name + " has expired or was revoked")
-                    .refusal();
+            throw invalidated().refusal();
         }
+    }
+
+    /** What a request is told once {@link #isValid} is false. */
+    public Failure invalidated() {
+        return Failure.unauthorized("the credential of " + name + " has expired or was revoked");
     }
 
     /** Whether the permissions exclude any document. */

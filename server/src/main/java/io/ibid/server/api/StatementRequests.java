@@ -15,35 +15,50 @@ import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.StatementAnswer;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one request to execute a statement, from its headers to its answer. Runs in the connection's thread. */
-public final class ExecuteHandler {
+/** What the routes that run statements share: the budget for bodies, {@code X-DITTO-TXN-ID}, the deadline and the pool. Thread-safe. */
+public final class StatementRequests {
     private final PerDatabase<ServedDatabase> databases;
     private final StatementPool pool;
     private final AuditLog audit;
     private final StatementRunner runner = new StatementRunner();
 
-    public ExecuteHandler(PerDatabase<ServedDatabase> databases, StatementPool pool, AuditLog audit) {
+    public StatementRequests(PerDatabase<ServedDatabase> databases, StatementPool pool, AuditLog audit) {
         this.databases = databases;
         this.pool = pool;
         this.audit = audit;
     }
 
+    StatementRunner runner() {
+        return runner;
+    }
+
+    /** Serves {@code store/execute}. */
     public void execute(Exchange exchange) throws InterruptedException {
-        exchange.principal().requireUnrestricted();
+        StatementAudit statementAudit = new StatementAudit(audit, Actor.of(exchange));
+        serve(exchange, exchange.isStrict(), (body, job) -> runner.run(body, job, statementAudit));
+    }
+
+    /** Sends what {@link #run} returns, in the format that the client accepts. */
+    void serve(Exchange exchange, boolean strict, BiFunction<byte[], Job, Answer> task) throws InterruptedException {
         Format format = exchange.responseFormat();
-        try (Answer answer = run(exchange, format)) {
+        try (Answer answer = run(exchange, strict, format, task)) {
             exchange.send(answer, format);
         }
     }
 
-    private Answer run(Exchange exchange, Format format) throws InterruptedException {
+    /**
+     * Reads the body in the connection's thread, and waits while a thread of the pool makes the answer.
+     *
+     * @param task must not throw
+     */
+    Answer run(Exchange exchange, boolean strict, Format format, BiFunction<byte[], Job, Answer> task)
+            throws InterruptedException {
         ServedDatabase database = databases.of(exchange.database());
         Principal principal = exchange.principal();
-        boolean strict = exchange.isStrict();
         Format bodyFormat = exchange.bodyFormat();
-        StatementAudit statementAudit = new StatementAudit(audit, Actor.of(exchange));
         Long atLeast = transactionId(exchange);
         try (BodyBudget.Share memory = exchange.bodyMemory()) {
             byte[] body = RequestBody.read(exchange.request(), memory);
@@ -53,17 +68,8 @@ public final class ExecuteHandler {
             }
             principal.requireValid();
             return pool.run(
-                    interest -> runner.run(
-                            body,
-                            new StatementRunner.Job(
-                                    database,
-                                    principal,
-                                    strict,
-                                    bodyFormat,
-                                    format,
-                                    deadline,
-                                    interest::isGone,
-                                    statementAudit)),
+                    interest -> task.apply(
+                            body, new Job(database, principal, strict, bodyFormat, format, deadline, interest::isGone)),
                     deadline,
                     exchange.client());
         }

@@ -1,0 +1,47 @@
+package io.ibid.server.api;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Format;
+import io.ibid.server.http.Spool;
+import io.ibid.server.routing.Principal;
+import java.util.function.BooleanSupplier;
+
+/**
+ * How one request wants its statements run and answered.
+ *
+ * @param cancelled true when nobody waits for the answer any more
+ */
+record Job(
+        ServedDatabase database,
+        Principal principal,
+        boolean strict,
+        Format bodyFormat,
+        Format format,
+        Deadline deadline,
+        BooleanSupplier cancelled) {
+
+    /** The terms of a statement that begins now. */
+    ServedDatabase.Terms terms() {
+        return new ServedDatabase.Terms(strict, Math.max(1, deadline.remainingMs()), cancelled, principal);
+    }
+
+    /** A buffer for the rows of an answer. The caller closes it. */
+    Spool newSpool() {
+        return new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
+    }
+
+    /** Throws if the deadline has passed or the client has left. */
+    void check() {
+        if (deadline.hasPassed()) {
+            throw Failure.timeout(deadline).refusal();
+        }
+        if (cancelled.getAsBoolean()) {
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "cancelled: the client disconnected");
+        }
+    }
+}

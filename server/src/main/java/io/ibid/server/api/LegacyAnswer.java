@@ -1,0 +1,54 @@
+package io.ibid.server.api;
+
+import io.ibid.core.value.Value;
+import io.ibid.server.http.Answer;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Format;
+import io.ibid.server.http.Spool;
+import io.ibid.server.http.StatementAnswer;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer of a legacy route: an object, whose last member may be a spooled list.
+ *
+ * @param members all but the list
+ */
+record LegacyAnswer(
+        int status,
+        Map<String, String> headers,
+        Value.Struct members,
+        @Nullable Listed list) implements Answer {
+
+    record Listed(String name, int count, Spool rows) {}
+
+    static LegacyAnswer of(long commitId, Value.Struct members, @Nullable Listed list) {
+        return new LegacyAnswer(
+                200, Map.of(StatementAnswer.TRANSACTION_ID.defaultCase(), Long.toString(commitId)), members, list);
+    }
+
+    static LegacyAnswer failed(Failure failure) {
+        Value.Struct message = Value.Struct.builder()
+                .put("message", Value.of(failure.description()))
+                .build();
+        return new LegacyAnswer(failure.status(), failure.headers(), message, null);
+    }
+
+    @Override
+    public byte[] head(Format format) {
+        return list == null ? format.encode(members) : format.openList(members, list.name(), list.count());
+    }
+
+    @Override
+    public @Nullable Spool rows() {
+        return list == null ? null : list.rows();
+    }
+
+    @Override
+    public void tail(Format format, Consumer<byte[]> pieces) {
+        if (list != null) {
+            format.closeList(pieces);
+        }
+    }
+}

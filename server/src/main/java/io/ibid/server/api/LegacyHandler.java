@@ -1,0 +1,74 @@
+package io.ibid.server.api;
+
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.http.Answer;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Role;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Serves the routes that came before DQL: {@code find}, {@code findbyid}, {@code count} and {@code write}. They run DQL in the pool and
+ * within the limits of {@code execute}, with strict mode off, as the SDK's query builder does.
+ */
+public final class LegacyHandler {
+    private final StatementRequests requests;
+
+    public LegacyHandler(StatementRequests requests) {
+        this.requests = requests;
+    }
+
+    public void find(Exchange exchange) throws InterruptedException {
+        read(exchange, LegacyRead::find);
+    }
+
+    public void findById(Exchange exchange) throws InterruptedException {
+        read(exchange, LegacyRead::findById);
+    }
+
+    public void count(Exchange exchange) throws InterruptedException {
+        read(exchange, LegacyRead::count);
+    }
+
+    private void read(Exchange exchange, BiFunction<LegacyRead, LegacyFields, Answer> route)
+            throws InterruptedException {
+        OpenDatabase database = exchange.database().open();
+        serve(
+                exchange,
+                (body, job) -> route.apply(new LegacyRead(database, requests.runner(), job), body),
+                failure -> failure);
+    }
+
+    public void write(Exchange exchange) throws InterruptedException {
+        OpenDatabase database = exchange.database().open();
+        serve(exchange, (body, job) -> LegacyTransaction.run(body, database, job), LegacyHandler::forbidden);
+    }
+
+    private void serve(Exchange exchange, BiFunction<LegacyFields, Job, Answer> route, UnaryOperator<Failure> failures)
+            throws InterruptedException {
+        requests.serve(exchange, false, (body, job) -> {
+            try {
+                return route.apply(LegacyFields.ofBody(job.bodyFormat().parse(body)), job);
+            } catch (Throwable e) { // the pool thread lives on
+                return LegacyAnswer.failed(failures.apply(Failure.of(e, job.deadline())));
+            }
+        });
+    }
+
+    /** The error body of the routes that read. */
+    public static void sendError(Exchange exchange, Failure failure) {
+        exchange.send(LegacyAnswer.failed(failure), exchange.responseFormat());
+    }
+
+    /** The error body of {@code write}. */
+    public static void sendWriteError(Exchange exchange, Failure failure) {
+        boolean isAuthenticated = exchange.principal().role() != Role.NONE;
+        sendError(exchange, isAuthenticated ? forbidden(failure) : failure);
+    }
+
+    /** Only {@code write} answers 403 to a valid credential that lacks a right. */
+    private static Failure forbidden(Failure failure) {
+        return failure.status() == 401 ? new Failure(403, failure.code(), failure.description()) : failure;
+    }
+}

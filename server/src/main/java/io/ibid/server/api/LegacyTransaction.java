@@ -1,0 +1,224 @@
+package io.ibid.server.api;
+
+import io.ibid.core.auth.Rules;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.legacy.LegacySelection;
+import io.ibid.core.query.legacy.LegacyWrites;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.Committed;
+import io.ibid.peer.runtime.statement.TransactionOptions;
+import io.ibid.peer.runtime.statement.TransactionScope;
+import io.ibid.server.api.LegacyCommand.Change;
+import io.ibid.server.api.LegacyCommand.Method;
+import io.ibid.server.http.Answer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Runs the commands of one request to the legacy route {@code write}, all or none. An update or a removal skips the documents that the
+ * credential may read but not write, and counts them. Runs in a thread of the pool.
+ */
+record LegacyTransaction(TransactionScope scope, Job job) {
+    private static final TransactionOptions OPTIONS = new TransactionOptions(false, "store/write");
+
+    static Answer run(LegacyFields body, OpenDatabase database, Job job) {
+        List<LegacyCommand> commands =
+                body.objects("commands").stream().map(LegacyCommand::parse).toList();
+        Committed<List<Value.Struct>> committed = database.transaction(OPTIONS, scope -> {
+            LegacyTransaction transaction = new LegacyTransaction(scope, job);
+            return commands.stream().map(transaction::run).toList();
+        });
+        Value commitId = Value.of(committed.commitId());
+        List<Value> results = Objects.requireNonNull(committed.value()).stream()
+                .<Value>map(result -> TypedDocument.with(result, "transactionId", commitId))
+                .toList();
+        return LegacyAnswer.of(
+                committed.commitId(), Value.Struct.of(Map.of("results", new Value.Array(results))), null);
+    }
+
+    /** Returns the command's result without its transaction id. */
+    private Value.Struct run(LegacyCommand command) {
+        String collection = command.collection();
+        if (!writable().coversSome(collection)) {
+            throw new IbidException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "Cannot write to " + collection + ": the credential has no write permission for this collection");
+        }
+        return switch (command) {
+            case LegacyCommand.Upsert upsert -> upsert(upsert);
+            case LegacyCommand.Update(LegacySelection selection, List<Change> changes) ->
+                forEachWritable(selection, id -> changes.forEach(change -> apply(change, collection, id)))
+                        .result("update", "updated")
+                        .put("error", Value.of(0))
+                        .build();
+            case LegacyCommand.Remove(LegacySelection selection) ->
+                remove(selection).result("remove", "deleted").build();
+        };
+    }
+
+    private Rules writable() {
+        return job.principal().permissions().write();
+    }
+
+    private Value.Struct upsert(LegacyCommand.Upsert upsert) {
+        List<Value> ids = write(
+                LegacyWrites.upsert(upsert.collection(), upsert.types()), operands(Value.MISSING, upsert.document()));
+        return Value.Struct.of(Map.of("method", Value.of("upsert"), "id", ids.getFirst()));
+    }
+
+    private record Counts(long written, long denied) {
+        /** Any other failure fails the request, so the counts of errors are always 0. */
+        Value.Struct.Builder result(String method, String writtenAs) {
+            return Value.Struct.builder()
+                    .put("method", Value.of(method))
+                    .put(writtenAs, Value.of(written))
+                    .put("permissionDenied", Value.of(denied))
+                    .put("internalError", Value.of(0));
+        }
+    }
+
+    private Counts remove(LegacySelection selection) {
+        if (writable().coversAll(selection.collection())) {
+            return new Counts(write(selection.delete(), selection.arguments()).size(), 0);
+        }
+        return forEachWritable(selection, id -> {
+            LegacySelection one = LegacySelection.of(selection.collection(), id);
+            write(one.delete(), one.arguments());
+        });
+    }
+
+    private Counts forEachWritable(LegacySelection selection, Consumer<Value> action) {
+        List<ResultRow> matches = read(selection.ids(), selection.arguments());
+        long written = 0;
+        for (ResultRow match : matches) {
+            Value id = match.value().get("_id");
+            if (writable().covers(selection.collection(), DocumentId.of(id))) {
+                action.accept(id);
+                written++;
+            }
+        }
+        return new Counts(written, matches.size() - written);
+    }
+
+    private void apply(Change change, String collection, Value id) {
+        LegacySelection one = LegacySelection.of(collection, id);
+        TypedDocument document =
+                new TypedDocument(read(one.select(), one.arguments()).getFirst());
+        Path field = field(change.steps(), document);
+        FieldType before = document.type(field);
+        if (field.depth() < change.steps().size()) {
+            if (change.method() != Method.SET) {
+                throw refused(change, id, "only set can change a value inside the array or register " + field);
+            }
+            Value whole = replaced(document.get(field), field.depth(), change, id);
+            write(LegacyWrites.set(collection, field, FieldType.REGISTER), operands(id, whole));
+            return;
+        }
+        boolean isCounter = before == FieldType.COUNTER || before == FieldType.PN_COUNTER;
+        if (change.method() == Method.INCREMENT && before != null && !isCounter) {
+            throw refused(change, id, "it is not a counter; use replaceWithCounter first");
+        }
+        // Without the removal, an object would merge into the old map, and a new counter would continue the old one.
+        boolean overwritesRegister = change.method() == Method.SET && before == FieldType.REGISTER;
+        if (before != null && change.method() != Method.INCREMENT && !overwritesRegister) {
+            write(LegacyWrites.unset(collection, field), operands(id, Value.MISSING));
+        }
+        String statement = switch (change.method()) {
+            case SET -> LegacyWrites.set(collection, field, typeOf(change.value(), document, field));
+            case SET_ATTACHMENT -> LegacyWrites.set(collection, field, FieldType.ATTACHMENT);
+            case INCREMENT ->
+                LegacyWrites.increment(collection, field, Objects.requireNonNullElse(before, FieldType.PN_COUNTER));
+            case REPLACE_WITH_COUNTER -> LegacyWrites.increment(collection, field, FieldType.PN_COUNTER);
+        };
+        write(statement, operands(id, change.value()));
+    }
+
+    /** The field that a change writes. It is shorter than the steps if they lead into an array or a register, which is written whole. */
+    private static Path field(List<Value> steps, TypedDocument document) {
+        Path field = Path.ROOT;
+        for (Value step : steps) {
+            if (!(step instanceof Value.Text(String name)) || isObjectInRegister(document, field)) {
+                break;
+            }
+            field = field.child(name);
+        }
+        return field;
+    }
+
+    private static boolean isObjectInRegister(TypedDocument document, Path field) {
+        return document.get(field) instanceof Value.Struct && document.type(field) == FieldType.REGISTER;
+    }
+
+    /** An object stays a register where it was one, so that statements in strict mode still see it. */
+    private static FieldType typeOf(Value value, TypedDocument document, Path field) {
+        if (AttachmentToken.is(value)) {
+            return FieldType.ATTACHMENT;
+        }
+        return value instanceof Value.Struct && !isObjectInRegister(document, field)
+                ? FieldType.MAP
+                : FieldType.REGISTER;
+    }
+
+    /** {@code holder}, which the first {@code depth} steps lead to, with the change's value at the remaining steps. */
+    private static Value replaced(Value holder, int depth, Change change, Value id) {
+        if (depth == change.steps().size()) {
+            return change.value();
+        }
+        Value step = change.steps().get(depth);
+        if (step instanceof Value.Text(String name)) {
+            Value.Struct object = holder instanceof Value.Struct existing ? existing : Value.Struct.EMPTY;
+            return TypedDocument.with(object, name, replaced(object.get(name), depth + 1, change, id));
+        }
+        long index = ((Value.Int) step).value();
+        if (!(holder instanceof Value.Array(List<Value> elements)) || index > elements.size()) {
+            throw refused(change, id, "there is no array with at least " + index + " elements");
+        }
+        List<Value> changed = new ArrayList<>(elements);
+        if (index == elements.size()) {
+            changed.add(Value.MISSING);
+        }
+        changed.set((int) index, replaced(changed.get((int) index), depth + 1, change, id));
+        return new Value.Array(changed);
+    }
+
+    private static IbidException refused(Change change, Value id, String cause) {
+        return new IbidException(
+                ErrorCode.VALIDATION,
+                "Cannot change " + change.path() + " of document " + Json.write(id) + ": " + cause);
+    }
+
+    private static Value.Struct operands(Value id, Value value) {
+        return Value.Struct.of(Map.of("id", id, "value", value));
+    }
+
+    private List<ResultRow> read(String statement, Value.Struct arguments) {
+        try (Result result = execute(statement, arguments)) {
+            return result.rest();
+        }
+    }
+
+    /** Returns the ids of the written documents. */
+    private List<Value> write(String statement, Value.Struct arguments) {
+        try (Result result = execute(statement, arguments)) {
+            return result.mutatedIds();
+        }
+    }
+
+    /** A short statement never checks its deadline, and a request can have many of them. */
+    private Result execute(String statement, Value.Struct arguments) {
+        job.check();
+        return scope.execute(statement, arguments, job.terms().options());
+    }
+}

@@ -1,0 +1,185 @@
+package io.ibid.server.api;
+
+import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
+
+import io.ibid.core.value.Sha256;
+import io.ibid.peer.runtime.Observer;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.server.http.Answer;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.QueryType;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers of one live query. The observer's thread encodes a result, and the connection's thread takes it. The observer delivers no
+ * further result before {@link #requestNext}, so a slow client holds one spooled answer and then gets the newest result.
+ */
+final class LiveAnswers implements AutoCloseable {
+    private static final long CHECK_EVERY_MS = 100;
+
+    private final OpenDatabase database;
+    private final StatementRunner runner;
+    /** Holds at most one result, or one failure. */
+    private final BlockingQueue<Answer> ready = new LinkedBlockingQueue<>();
+
+    private @Nullable Observer observer;
+    private volatile Runnable next = () -> {};
+    private volatile boolean closed;
+
+    LiveAnswers(OpenDatabase database, StatementRunner runner) {
+        this.database = database;
+        this.runner = runner;
+    }
+
+    /** Starts the observer, and returns its first answer or the failure. Runs in a thread of the pool. */
+    Answer start(byte[] body, Job job) {
+        ExecuteRequest request = null;
+        try {
+            if (HTTP_OBSERVE_BODY_BYTES.isExceededBy(body.length)) {
+                throw new Failure(
+                                413,
+                                "http/body-too-large",
+                                "the body of a live query exceeds the limit of "
+                                        + Failure.size(HTTP_OBSERVE_BODY_BYTES.value()))
+                        .refusal();
+            }
+            request = ExecuteRequest.of(job.bodyFormat().parse(body));
+            adopt(database.observe(
+                    request.statement(),
+                    request.arguments(),
+                    renewed(job).terms().options(),
+                    new Encoder(job)));
+            return awaitFirst(job);
+        } catch (Throwable e) { // the pool thread lives on
+            QueryType type =
+                    request == null ? QueryType.UNKNOWN : job.database().typeOf(request.statement());
+            return Answer.failed(type, Failure.of(e, job.deadline()));
+        }
+    }
+
+    /** The request's job with a new deadline. It is cancelled when the stream ends. */
+    private Job renewed(Job job) {
+        return new Job(
+                job.database(),
+                job.principal(),
+                job.strict(),
+                job.bodyFormat(),
+                job.format(),
+                Deadline.ofRequest(),
+                () -> closed);
+    }
+
+    private Answer awaitFirst(Job job) throws InterruptedException {
+        while (true) {
+            Answer first = poll(CHECK_EVERY_MS);
+            if (first != null) {
+                return first;
+            }
+            job.check();
+        }
+    }
+
+    private synchronized void adopt(Observer started) {
+        observer = started;
+        if (closed) {
+            started.close();
+        }
+    }
+
+    private synchronized void offer(Answer answer) {
+        if (closed) {
+            answer.close();
+        } else {
+            ready.add(answer);
+        }
+    }
+
+    /** Makes the failure the last answer. */
+    private synchronized void fail(Throwable cause) {
+        if (!closed) {
+            closed = true;
+            ready.add(Answer.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest())));
+        }
+    }
+
+    /** The next answer, which the caller closes; null if there is none in time. */
+    @Nullable
+    Answer poll(long timeoutMs) throws InterruptedException {
+        return ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Called when an answer has been sent. */
+    void requestNext() {
+        next.run();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (observer != null) {
+            observer.close();
+        }
+        for (Answer unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
+            unsent.close();
+        }
+    }
+
+    /** The observer makes one call at a time. */
+    private final class Encoder implements Observer.Listener {
+        private final Job job;
+        private byte[] lastDigest = {};
+
+        Encoder(Job job) {
+            this.job = job;
+        }
+
+        /**
+         * Drops a result that equals the previous one. The observer may run its query again after any commit, and an event for each would
+         * tell a restricted client when unreadable documents change.
+         */
+        @Override
+        public void changed(Execution result, Runnable delivered) {
+            Answer answer = null;
+            try {
+                answer = runner.answer(ServedOpenDatabase.outcome(result), renewed(job));
+                byte[] digest = digest(answer);
+                if (Arrays.equals(digest, lastDigest)) {
+                    answer.close();
+                    delivered.run();
+                } else {
+                    lastDigest = digest;
+                    next = delivered;
+                    offer(answer);
+                }
+            } catch (IOException | RuntimeException | Error e) { // ends the stream, which would otherwise miss a result
+                if (answer != null) {
+                    answer.close();
+                }
+                fail(e);
+            }
+        }
+
+        @Override
+        public void failed(String statement, Throwable failure) {
+            fail(failure);
+        }
+
+        private static byte[] digest(Answer answer) throws IOException {
+            MessageDigest digest = Sha256.digest();
+            Objects.requireNonNull(answer.rows())
+                    .sendTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return digest.digest();
+        }
+    }
+}
