@@ -36,7 +36,7 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
 
     /** Whether the permissions exclude any document. */
     public boolean isRestricted() {
-        return !permissions.readsEverything() || !permissions.writesEverything();
+        return permissions.isRestricted();
     }
 
     /** @throws Refusal 401 if the role is lower. Administration also needs unrestricted permissions, since it could bypass them. */
