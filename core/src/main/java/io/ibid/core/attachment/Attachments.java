@@ -1,6 +1,8 @@
 package io.ibid.core.attachment;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.List;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -81,6 +83,28 @@ public final class Attachments implements SideChannel {
     public Blobs blobs() {
         return env.blobs();
     }
+
+/** The number and the size of the complete contents. */
+public record Totals(long count, long bytes) {}
+
+/** Any thread but the loop: it reads the row of every content. */
+public Totals totals() {
+long count = 0;
+long bytes = 0;
+AttachmentId last = null;
+List<BlobTable.Entry> page;
+do {
+page = table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
+for (BlobTable.Entry entry : page) {
+last = entry.id();
+if (entry.head().isWhole()) {
+count++;
+bytes += entry.head().length();
+}
+}
+} while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
+return new Totals(count, bytes);
+}
 
     /** What became of an {@link #add}. */
     public sealed interface Added {

@@ -1,5 +1,8 @@
 package io.ibid.server.metrics;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.ibid.core.attachment.Attachments;
 import static io.ibid.core.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
 
 import io.ibid.core.error.IbidException;
@@ -14,7 +17,6 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ final class DatabaseMeters implements AutoCloseable {
     /** The status of a request whose connection closed before the response was complete, as in nginx. */
     static final int NO_RESPONSE = 499;
 
+private static final Logger LOG = LoggerFactory.getLogger(DatabaseMeters.class);
     private static final String PREFIX = "ibid.server.";
     private static final String LOGIN_PATH = "/_ditto/auth/login";
     private static final Duration[] BUCKETS = LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000, 30_000)
@@ -44,12 +47,7 @@ final class DatabaseMeters implements AutoCloseable {
 
     private record RequestMeters(Counter count, Timer duration) {}
 
-    private record DiskSample(long takenNs, DiskUsage folder, DiskUsage attachments) {
-        static DiskSample of(Path directory) {
-            return new DiskSample(
-                    System.nanoTime(), DiskUsage.of(directory), DiskUsage.of(directory.resolve("ditto_attachments")));
-        }
-    }
+private record DiskSample(long takenNs, long folderBytes, Attachments.Totals attachments) {}
 
     private final MeterRegistry registry;
     private final OpenDatabase database;
@@ -116,23 +114,18 @@ final class DatabaseMeters implements AutoCloseable {
     }
 
     private void addDisk() {
-        gauge(
-                "attachments",
-                "Attachment files, incomplete ones included.",
-                now -> disk().attachments().files());
-        gauge(
-                "attachments.bytes",
-                "Size of the attachment files.",
-                now -> disk().attachments().bytes());
-        gauge(
-                "disk.used.bytes",
-                "Size of the database's folder.",
-                now -> disk().folder().bytes());
-        gauge(
-                "disk.free.bytes",
-                "Space left on the database's disk.",
-                now -> database.directory().toFile().getUsableSpace());
-    }
+diskGauge("attachments", "Attachments whose content is here.", sample -> sample.attachments().count());
+diskGauge("attachments.bytes", "Size of those attachments.", sample -> sample.attachments().bytes());
+diskGauge("disk.used.bytes", "Size of the database's folder.", DiskSample::folderBytes);
+gauge("disk.free.bytes", "Space left on the database's disk.", now -> database.directory().toFile().getUsableSpace());
+}
+
+private void diskGauge(String name, String help, ToLongFunction<DiskSample> value) {
+gauge(name, help, now -> {
+DiskSample sample = disk;
+return sample == null ? 0 : value.applyAsLong(sample);
+});
+}
 
     private void counter(String name, String help, ToLongFunction<DatabaseStatistics> value) {
         FunctionCounter.builder(PREFIX + name, this, meters -> (double) value.applyAsLong(meters.statistics))
@@ -159,21 +152,22 @@ final class DatabaseMeters implements AutoCloseable {
     void refresh() {
         try {
             statistics = database.statistics();
-        } catch (IbidException closed) {
-            // The database is being dropped, and its meters are about to go.
+sampleDisk();
+        } catch (IbidException e) {
+if (!database.isClosed()) { // else it is being dropped, and its meters are about to go
+LOG.warn("Cannot measure the database {}: {}", database.databaseId(), e.getMessage());
+}
         }
     }
 
-    /** A sample walks over all files, so scrapes share one for a while. */
-    private DiskSample disk() {
+    /** A sample walks over all files and attachments, so scrapes share one for a while. */
+    private void sampleDisk() {
         DiskSample sample = disk;
         if (sample == null
                 || METRICS_DISK_SAMPLE_MS.isReachedBy(
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sample.takenNs()))) {
-            sample = DiskSample.of(database.directory());
-            disk = sample;
-        }
-        return sample;
+disk = new DiskSample(System.nanoTime(), DiskUsage.of(database.directory()).bytes(), database.attachments().totals());
+}
     }
 
     /** @param route null if no route serves the request */
