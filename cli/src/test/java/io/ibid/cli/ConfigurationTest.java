@@ -128,7 +128,7 @@ class ConfigurationTest {
     @Test
     void secrets_come_from_files_and_variables_as_they_are_written() throws IOException {
         write("key", "\uFEFF" + SECRET + "\r\n");
-        String file = write("a.yaml", "data: d\napi-key-file: key\ndev-token: 007\n");
+        String file = write("a.yaml", "data: d\napi-key-file: key\ndev-token: |\n  007\n");
         CommandSpec serve = parse("serve", "--config", file);
         assertThat(text(serve, "--api-key") + " " + text(serve, "--dev-token")).isEqualTo(SECRET + " 007");
 
@@ -165,6 +165,7 @@ class ConfigurationTest {
             parameter:;  tombstone_ttl_hours: 0   | line 3: invalid value for parameter: tombstone_ttl_hours takes an integer from 1
             subscribe:;  - {query: x, arg: {}}    | line 3: invalid value for subscribe: expected a query
             subscribe:;  - {query: x, args: {a: 007}} | line 3: the value is ambiguous
+            shared-key: ~/group.pem               | line 2: shared-key begins with ~, which only a shell expands
             api-key: ${UNSET}                     | line 2: the environment variable UNSET is not set
             api-key-file: absent                  | line 2: --api-key-file absent cannot be read: no such file
             api-key: SECRET;api-key-file: x       | line 3: set either api-key or api-key-file, not both

@@ -86,7 +86,9 @@ final class YamlFile {
                             .count();
             throw CommandFailure.usage(file + ", line " + line + ": invalid YAML: control characters are not allowed");
         } catch (YamlEngineException malformed) {
-            throw CommandFailure.usage(file + ": invalid YAML: " + malformed.getMessage());
+            String problem = String.valueOf(malformed.getMessage());
+            throw CommandFailure.usage(file + ": invalid YAML: "
+                    + (problem.contains("aliases") ? "an alias (*NAME) may only stand for a single value" : problem));
         }
     }
 
@@ -181,7 +183,11 @@ final class YamlFile {
         if (scalar.getValue().isEmpty() || (isNull(scalar) && !key.isMapping())) {
             throw refusal(node, key.name() + " has no value; remove the key to use its default, or " + QUOTING_HINT);
         }
-        String text = expand(scalar);
+        // A block scalar ends with a line break that is not meant as part of the value.
+        String text = expand(scalar).replaceFirst("\n+$", "");
+        if (key.isPath() && text.startsWith("~/")) {
+            throw refusal(node, key.name() + " begins with ~, which only a shell expands; write the whole path");
+        }
         try {
             return key.isPath() ? file.toAbsolutePath().resolveSibling(text).toString() : text;
         } catch (InvalidPathException malformed) {

@@ -55,7 +55,8 @@ class OperationsThresholdTest {
     private void load(String text) throws Exception {
         CommandLine command = new CommandLine(CommandSpec.create());
         Configuration.addTo(command, Map.of());
-        command.parseArgs("--config", Files.writeString(folder.resolve("a.yaml"), text).toString());
+        command.parseArgs(
+                "--config", Files.writeString(folder.resolve("a.yaml"), text).toString());
     }
 
     private void refusalsDisplaceNoActs(RunningServer server) throws Exception {

@@ -1,8 +1,6 @@
 package io.ibid.core.attachment;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.threshold.ChannelThreshold;
-import java.util.List;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -15,6 +13,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -84,27 +83,27 @@ public final class Attachments implements SideChannel {
         return env.blobs();
     }
 
-/** The number and the size of the complete contents. */
-public record Totals(long count, long bytes) {}
+    /** The number and the size of the complete contents. */
+    public record Totals(long count, long bytes) {}
 
-/** Any thread but the loop: it reads the row of every content. */
-public Totals totals() {
-long count = 0;
-long bytes = 0;
-AttachmentId last = null;
-List<BlobTable.Entry> page;
-do {
-page = table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
-for (BlobTable.Entry entry : page) {
-last = entry.id();
-if (entry.head().isWhole()) {
-count++;
-bytes += entry.head().length();
-}
-}
-} while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
-return new Totals(count, bytes);
-}
+    /** Any thread but the loop: it reads the row of every content. */
+    public Totals totals() {
+        long count = 0;
+        long bytes = 0;
+        AttachmentId last = null;
+        List<BlobTable.Entry> page;
+        do {
+            page = table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
+            for (BlobTable.Entry entry : page) {
+                last = entry.id();
+                if (entry.head().isWhole()) {
+                    count++;
+                    bytes += entry.head().length();
+                }
+            }
+        } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
+        return new Totals(count, bytes);
+    }
 
     /** What became of an {@link #add}. */
     public sealed interface Added {

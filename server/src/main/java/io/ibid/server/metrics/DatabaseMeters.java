@@ -1,10 +1,8 @@
 package io.ibid.server.metrics;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.ibid.core.attachment.Attachments;
 import static io.ibid.core.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
 
+import io.ibid.core.attachment.Attachments;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.DatabaseStatistics;
 import io.ibid.peer.runtime.DiskUsage;
@@ -25,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The meters of one database. Those of the store and of sync read counters that the database keeps anyway, once per scrape. No label value
@@ -36,7 +36,7 @@ final class DatabaseMeters implements AutoCloseable {
     /** The status of a request whose connection closed before the response was complete, as in nginx. */
     static final int NO_RESPONSE = 499;
 
-private static final Logger LOG = LoggerFactory.getLogger(DatabaseMeters.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseMeters.class);
     private static final String PREFIX = "ibid.server.";
     private static final String LOGIN_PATH = "/_ditto/auth/login";
     private static final Duration[] BUCKETS = LongStream.of(1, 5, 10, 25, 50, 100, 250, 1_000, 5_000, 30_000)
@@ -47,7 +47,7 @@ private static final Logger LOG = LoggerFactory.getLogger(DatabaseMeters.class);
 
     private record RequestMeters(Counter count, Timer duration) {}
 
-private record DiskSample(long takenNs, long folderBytes, Attachments.Totals attachments) {}
+    private record DiskSample(long takenNs, long folderBytes, Attachments.Totals attachments) {}
 
     private final MeterRegistry registry;
     private final OpenDatabase database;
@@ -114,18 +114,27 @@ private record DiskSample(long takenNs, long folderBytes, Attachments.Totals att
     }
 
     private void addDisk() {
-diskGauge("attachments", "Attachments whose content is here.", sample -> sample.attachments().count());
-diskGauge("attachments.bytes", "Size of those attachments.", sample -> sample.attachments().bytes());
-diskGauge("disk.used.bytes", "Size of the database's folder.", DiskSample::folderBytes);
-gauge("disk.free.bytes", "Space left on the database's disk.", now -> database.directory().toFile().getUsableSpace());
-}
+        diskGauge(
+                "attachments",
+                "Attachments whose content is here.",
+                sample -> sample.attachments().count());
+        diskGauge(
+                "attachments.bytes",
+                "Size of those attachments.",
+                sample -> sample.attachments().bytes());
+        diskGauge("disk.used.bytes", "Size of the database's folder.", DiskSample::folderBytes);
+        gauge(
+                "disk.free.bytes",
+                "Space left on the database's disk.",
+                now -> database.directory().toFile().getUsableSpace());
+    }
 
-private void diskGauge(String name, String help, ToLongFunction<DiskSample> value) {
-gauge(name, help, now -> {
-DiskSample sample = disk;
-return sample == null ? 0 : value.applyAsLong(sample);
-});
-}
+    private void diskGauge(String name, String help, ToLongFunction<DiskSample> value) {
+        gauge(name, help, now -> {
+            DiskSample sample = disk;
+            return sample == null ? 0 : value.applyAsLong(sample);
+        });
+    }
 
     private void counter(String name, String help, ToLongFunction<DatabaseStatistics> value) {
         FunctionCounter.builder(PREFIX + name, this, meters -> (double) value.applyAsLong(meters.statistics))
@@ -152,11 +161,11 @@ return sample == null ? 0 : value.applyAsLong(sample);
     void refresh() {
         try {
             statistics = database.statistics();
-sampleDisk();
+            sampleDisk();
         } catch (IbidException e) {
-if (!database.isClosed()) { // else it is being dropped, and its meters are about to go
-LOG.warn("Cannot measure the database {}: {}", database.databaseId(), e.getMessage());
-}
+            if (!database.isClosed()) { // else it is being dropped, and its meters are about to go
+                LOG.warn("Cannot measure the database {}: {}", database.databaseId(), e.getMessage());
+            }
         }
     }
 
@@ -166,8 +175,11 @@ LOG.warn("Cannot measure the database {}: {}", database.databaseId(), e.getMessa
         if (sample == null
                 || METRICS_DISK_SAMPLE_MS.isReachedBy(
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sample.takenNs()))) {
-disk = new DiskSample(System.nanoTime(), DiskUsage.of(database.directory()).bytes(), database.attachments().totals());
-}
+            disk = new DiskSample(
+                    System.nanoTime(),
+                    DiskUsage.of(database.directory()).bytes(),
+                    database.attachments().totals());
+        }
     }
 
     /** @param route null if no route serves the request */

@@ -155,15 +155,15 @@ public final class AttachmentStore {
         }
     }
 
-/** Counts the complete contents, which takes time in proportion to their number. */
-public Attachments.Totals totals() {
-calls.enter(closed);
-try {
-return database.attachments().totals();
-} finally {
-calls.exit();
-}
-}
+    /** Counts the complete contents, which takes time in proportion to their number. */
+    public Attachments.Totals totals() {
+        calls.enter(closed);
+        try {
+            return database.attachments().totals();
+        } finally {
+            calls.exit();
+        }
+    }
 
     /** The content, if all of it is here. */
     public Optional<HeldContent> find(AttachmentId id) {
