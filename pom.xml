@@ -39,6 +39,7 @@
     <archunit>1.5.0</archunit>
     <assertj>3.27.7</assertj>
     <bouncycastle>1.84</bouncycastle>
+    <mock-oauth2>6.0.2</mock-oauth2>
     <nimbus>10.6</nimbus>
     <bytebuddy>1.18.3</bytebuddy>
     <errorprone>2.49.0</errorprone>
@@ -123,6 +124,7 @@
       <dependency><groupId>org.apache.james</groupId><artifactId>apache-mime4j-core</artifactId><version>${mime4j}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus}</version></dependency>
+      <dependency><groupId>no.nav.security</groupId><artifactId>mock-oauth2-server</artifactId><version>${mock-oauth2}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${bytebuddy}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><version>${bytebuddy}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit}</version></dependency>

@@ -8,6 +8,7 @@ module ibid.server {
     requires io.helidon.webserver.websocket;
     requires io.helidon.websocket;
     requires java.management;
+    requires java.net.http;
     requires micrometer.core;
     requires micrometer.registry.prometheus;
     requires org.apache.commons.io; // for mime4j, which is an automatic module

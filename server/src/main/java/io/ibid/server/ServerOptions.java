@@ -1,10 +1,12 @@
 package io.ibid.server;
 
+import io.ibid.server.auth.IdentityProvider;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.http.Limits;
 import io.ibid.server.tls.TlsChoice;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How a {@link Server} is started. Each option has a getter and a chaining setter. The server reads them while it starts. */
@@ -17,6 +19,7 @@ public final class ServerOptions {
     private Limits limits = Limits.DEFAULT;
     private @Nullable Path staticContent;
     private boolean acceptsDevices = true;
+    private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
     private InstantSource clock = InstantSource.system();
 
@@ -91,7 +94,17 @@ public final class ServerOptions {
         return this;
     }
 
-    /** What devices must present in a development login; null: any token. */
+    /** The providers that decide logins. With any, nothing is open without a credential. */
+    public List<IdentityProvider> providers() {
+        return providers;
+    }
+
+    public ServerOptions providers(List<IdentityProvider> all) {
+        providers = List.copyOf(all);
+        return this;
+    }
+
+    /** What devices must present in a development login; null: any token, but only from this machine and without a provider. */
     public @Nullable String developmentToken() {
         return developmentToken;
     }

@@ -42,6 +42,7 @@ public final class Tuning {
         all.addAll(List.of(DiskThreshold.values()));
         all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(ListenerThreshold.values()));
+        all.addAll(List.of(LoginThreshold.values()));
         all.addAll(List.of(QueryThreshold.values()));
         all.addAll(List.of(SdkThreshold.values()));
         all.addAll(List.of(ServerThreshold.values()));

@@ -8,6 +8,7 @@ import io.ibid.peer.runtime.thread.Loop;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,16 @@ public final class BlockingLocalState {
      * @throws IbidException {@code validation/invalid} when the state would exceed its limit, {@code store/backend}, {@code store/closed}
      */
     public void update(LocalState.Update update) {
+        awaitDurable(done -> state.update(update, done));
+    }
+
+    /** Starts a write of the local state on the loop, and waits until it reports null or its failure. */
+    void awaitDurable(Consumer<Consumer<@Nullable Throwable>> write) {
         refuseNesting.run();
         calls.enter(closed);
         try {
             CompletableFuture<Boolean> durable = new CompletableFuture<>();
-            loop.execute(() -> state.update(update, failure -> {
+            loop.execute(() -> write.accept(failure -> {
                 if (failure == null) {
                     durable.complete(true);
                 } else {

@@ -2,6 +2,7 @@ package io.ibid.peer.runtime;
 
 import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
@@ -10,6 +11,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -300,6 +302,16 @@ public final class OpenDatabase implements AutoCloseable {
     /** What this node keeps besides documents, such as API keys. It is durable, in backups, and never synced. */
     public BlockingLocalState localState() {
         return localState;
+    }
+
+    /** Only its methods for any thread may be called; {@link #revoke} adds one. */
+    public Revocations revocations() {
+        return database.revocations();
+    }
+
+    /** Adds a revocation that this server has signed, ends the sessions that it covers, and returns once it is durable. */
+    public void revoke(Revocation revocation) {
+        localState.awaitDurable(done -> database.revocations().add(revocation, done));
     }
 
     /** The database as it is now, held for a backup until the caller closes it. */

@@ -1,0 +1,30 @@
+package io.ibid.server.auth;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.value.Value;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user whom a provider has accepted.
+ *
+ * @param lifetime how long the device's credentials are valid
+ * @param metadata the identity service metadata, which other peers see and revocations can select by
+ * @param clientInfo any JSON for the application on the device
+ * @param tokenIssuedAt set when the provider only verifies a token that was issued earlier. A revocation since then rejects the login,
+ *     because the issuer cannot withdraw the token.
+ */
+record Identity(
+        String userId,
+        Permissions permissions,
+        Duration lifetime,
+        Value.Struct metadata,
+        Value clientInfo,
+        @Nullable Instant tokenIssuedAt) {
+
+    Grant grant(long issuedAtMs, long expiresAtMs) {
+        return new Grant(userId, permissions, metadata, false, issuedAtMs, expiresAtMs);
+    }
+}

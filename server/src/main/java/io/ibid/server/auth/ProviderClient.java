@@ -1,0 +1,180 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.LoginThreshold.PROVIDER_REQUESTS;
+import static io.ibid.core.threshold.LoginThreshold.PROVIDER_RESPONSE_BYTES;
+import static io.ibid.core.threshold.LoginThreshold.PROVIDER_TIMEOUT_MS;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.ByteArrayOutputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends HTTP requests to one provider, with bounds on their time, their number and the size of the response. Follows no redirects. Errors
+ * never quote the response, which may echo a token. Thread-safe; blocks.
+ */
+final class ProviderClient {
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
+
+    private final String subject;
+    private final Duration timeout;
+    private final Semaphore slots = new Semaphore(PROVIDER_REQUESTS.intValue(), true);
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /** @param json null when the body is not a JSON object */
+    record Response(int status, Value.@Nullable Struct json) {}
+
+    /** @param subject names the provider at the start of an error message */
+    ProviderClient(String subject, Duration timeout) {
+        this.subject = subject;
+        this.timeout = timeout;
+    }
+
+    /** Parses a provider's URL. The error does not quote it, since it may contain a secret. */
+    static URI parseUrl(String subject, String text) {
+        URI url;
+        try {
+            url = new URI(text);
+        } catch (URISyntaxException e) {
+            throw new IbidException(ErrorCode.VALIDATION, "the URL of " + subject + " is invalid: " + e.getReason());
+        }
+        if (url.getHost() == null || !("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION, "the URL of " + subject + " must start with https:// or http:// and a host");
+        }
+        if (url.getRawUserInfo() != null) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION, "the URL of " + subject + " must not contain a user name or password");
+        }
+        return url;
+    }
+
+    /** Whether requests to this URL are encrypted or stay on this machine. */
+    static boolean isConfidential(URI url) {
+        return url.getScheme().equals("https")
+                || LOOPBACK.matcher(url.getHost()).matches();
+    }
+
+    Response send(HttpRequest request) throws LoginException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            PROVIDER_REQUESTS.observe(slots.availablePermits() == 0);
+            if (!slots.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new TimeoutException();
+            }
+            try {
+                Response response = exchangeWithRetry(request, deadline);
+                PROVIDER_TIMEOUT_MS.observe(false);
+                return response;
+            } finally {
+                slots.release();
+            }
+        } catch (TimeoutException e) {
+            PROVIDER_TIMEOUT_MS.expired();
+            throw failure("did not respond within " + timeout.toMillis() + " ms");
+        } catch (ExecutionException e) {
+            throw failure(describe(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw LoginException.unavailable("the server is stopping");
+        }
+    }
+
+    /** The JSON object of a successful response. */
+    Value.Struct requireJson(Response response) throws LoginException {
+        if (response.status() / 100 != 2) {
+            throw failure("responded with HTTP status " + response.status()
+                    + (response.status() / 100 == 3 ? ", and redirects are not followed" : ""));
+        }
+        Value.Struct json = response.json();
+        if (json == null) {
+            throw failure("responded with a body that is not a JSON object");
+        }
+        return json;
+    }
+
+    /** @param predicate continues a sentence about the provider */
+    LoginException failure(String predicate) {
+        return LoginException.unavailable(subject + " " + predicate);
+    }
+
+    /** Retries once when no response began: the provider may have closed a pooled connection just as the request was sent. */
+    private Response exchangeWithRetry(HttpRequest request, long deadline)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        try {
+            return exchange(request, deadline, status);
+        } catch (ExecutionException e) {
+            if (status.isDone()) {
+                throw e;
+            }
+            return exchange(request, deadline, status);
+        }
+    }
+
+    /** The deadline covers the body too, which {@link HttpRequest#timeout} would not. */
+    private Response exchange(HttpRequest request, long deadline, CompletableFuture<Integer> status)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        CompletableFuture<HttpResponse<Void>> exchange = http.sendAsync(request, head -> {
+            status.complete(head.statusCode());
+            return HttpResponse.BodySubscribers.ofByteArrayConsumer(
+                    piece -> piece.ifPresent(bytes -> append(body, bytes)));
+        });
+        try {
+            exchange.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } finally {
+            exchange.cancel(true);
+        }
+        try {
+            return new Response(
+                    status.get(), Json.parse(body.toByteArray()) instanceof Value.Struct json ? json : null);
+        } catch (MalformedException notJson) {
+            return new Response(status.get(), null);
+        }
+    }
+
+    private static void append(ByteArrayOutputStream body, byte[] bytes) {
+        if (PROVIDER_RESPONSE_BYTES.isExceededBy((long) body.size() + bytes.length)) {
+            throw new ResponseTooLargeException();
+        }
+        body.writeBytes(bytes);
+    }
+
+    private static String describe(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ResponseTooLargeException) {
+                return "responded with more than " + PROVIDER_RESPONSE_BYTES.value() + " bytes";
+            }
+            if (cause instanceof SSLException) {
+                return "cannot be reached: the TLS handshake failed, or its certificate is not trusted";
+            }
+            if (cause instanceof ConnectException) {
+                return "cannot be reached: its host is unknown, or refused the connection";
+            }
+        }
+        return "closed the connection without a complete HTTP response";
+    }
+
+    private static final class ResponseTooLargeException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+}
