@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import io.ibid.server.admin.BackupHandler;
 import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
@@ -139,6 +140,7 @@ final class Features {
 
     private void addAdministration() {
         routes.add(Route.server(GET, "/health", Role.NONE, Health::send));
+        routes.add(Route.database(GET, "/api/v5/backup", Role.ADMIN, new BackupHandler(databases, audit)::send));
         routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
         routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
         routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, new AuditHandler(audit)::list));
