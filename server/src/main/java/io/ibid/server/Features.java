@@ -1,6 +1,5 @@
 package io.ibid.server;
 
-import io.ibid.server.admin.BackupHandler;
 import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
@@ -8,6 +7,7 @@ import static io.helidon.http.Method.POST;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.admin.BackupHandler;
 import io.ibid.server.admin.DatabasesHandler;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.admin.Health;
