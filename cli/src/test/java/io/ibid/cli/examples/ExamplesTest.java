@@ -1,8 +1,8 @@
 package io.ibid.cli.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.cli.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -103,7 +103,7 @@ class ExamplesTest {
 
     @Test
     void a_terminal_keeps_the_line_that_is_typed_while_tasks_arrive_above_it() throws Exception {
-        assumeTrue(Tmux.isInstalled(), "tmux is not on the path");
+        Programs.require("tmux");
         try (Tmux tmux = new Tmux(folder)) {
             Tmux.Screen ann =
                     tmux.open("ann", Example.java(EXAMPLES, commands("tasks").get(0)), Example.ENVIRONMENT);

@@ -1,15 +1,12 @@
 package io.ibid.cli.examples;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Real terminals, held by a tmux of our own. */
 final class Tmux implements AutoCloseable {
@@ -25,11 +22,6 @@ final class Tmux implements AutoCloseable {
 
     private String socket() {
         return folder.resolve("tmux").toString();
-    }
-
-    static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "tmux")));
     }
 
     /** A terminal in which a program runs. */
