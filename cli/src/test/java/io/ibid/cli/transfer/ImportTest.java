@@ -162,6 +162,14 @@ class ImportTest {
             f.csv   ¦ n;p~1.700;2,5                             ¦ {'n':1700,'p':2.5} ¦
             f.csv   ¦ ip;n~192.168.100.200;1                    ¦ {'ip':'192.168.100.200','n':1} ¦
             f.csv   ¦ note~one; two~three~four                  ¦ {'note':'four'} {'note':'one; two'} {'note':'three'} ¦
+                        f.csv   ¦ Our teas~~name~Assam                      ¦ {'name':'Assam'} ¦ what stands above it is left out
+            f.csv   ¦ # exported today~name~Assam               ¦ {'name':'Assam'} ¦ what stands above it is left out
+            f.csv   ¦ First name~Ann~Bob                        ¦ {'First name':'Ann'} {'First name':'Bob'} ¦ may be a title
+            f.csv   ¦ Unit price~~1~2                           ¦ {'Unit price':1} {'Unit price':2} ¦
+            f.csv   ¦ a,b~1,[89000000000000000123]              ¦ {'a':1,'b':['89000000000000000123']} ¦ beyond 64 bits
+            f.csv   ¦ a,b~1,[9000000000000000123]               ¦ {'a':1,'b':[9000000000000000123]} ¦
+            f.json  ¦ {'data':[[1,'x']],'columns':['n','s'],'index':[0]} ¦ {'n':1,'s':'x'} ¦ its table under data
+            f.json  ¦ {'values':[[1]]}                          ¦ {'values':[[1]]} ¦ the rows under values
             f.csv   ¦ a,b~                                      ¦ §§ ¦ holds no documents
             f.json  ¦ [{'a':']}'},~{'b':[{}]},] // done         ¦ {'a':']}'} {'b':[{}]} ¦
             f.jsonl ¦ [{'a':1},~{'a':2}]                        ¦ {'a':1} {'a':2} ¦
@@ -208,6 +216,7 @@ class ImportTest {
             f.json  ¦ ~{'a':'                          ¦ f.json, line 2: Not JSON
             f.json  ¦ [{},~true]                       ¦ f.json, line 2: a document must be a JSON object, but here is true
             f.json  ¦ {'a':'\\ud800'}                  ¦ surrogate
+                        f.json  ¦ {'columns':['a'],~'data':[[1,2]]} ¦ f.json, line 2: a row must be an array with one value for each
             f.json  ¦ {'a':1e999}                      ¦ too large for a float
             f.jsonl ¦ {'_id':'a'}~{'_id':1.5}          ¦ f.jsonl, line 2: the _id 1.5 is invalid
             f.jsonl ¦ {'_id':'a'}~{'_id':'b'}~{'_id':'a'} ¦ f.jsonl, line 3: the id 'a' is in line 1 already

@@ -18,6 +18,10 @@ final class CellText {
 
     private static final Pattern DIGITS = Pattern.compile("-?\\d+");
 
+    private static final Pattern NINETEEN_DIGITS = Pattern.compile("\\d{19}");
+    private static final Pattern JSON_STRING_OR_NUMBER =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|-?\\d[\\d.eE+-]*+");
+
     private CellText() {}
 
     /** The cell for a text. */
@@ -93,6 +97,14 @@ final class CellText {
 
     static boolean mayBeContainer(String cell) {
         return (cell.startsWith("{") && cell.endsWith("}")) || (cell.startsWith("[") && cell.endsWith("]"));
+    }
+
+    /** The JSON with quotes around each integer beyond 64 bits, which would otherwise be rounded to a float. */
+    static String quoteLongIntegers(String json) {
+        if (!NINETEEN_DIGITS.matcher(json).find() || container(json) == null) {
+            return json;
+        }
+        return JSON_STRING_OR_NUMBER.matcher(json).replaceAll(token -> isCode(token.group()) ? "\"$0\"" : "$0");
     }
 
     /** The object or list that the cell holds as JSON; null when it holds none. */

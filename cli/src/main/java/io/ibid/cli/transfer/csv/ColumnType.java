@@ -28,6 +28,8 @@ final class ColumnType {
     private @Nullable Example quotedNumber;
     private @Nullable Example ambiguousNumber;
     private @Nullable Example roundedNumber;
+    private @Nullable Example jsonWithLongInteger;
+
     /** Null while the cells are observed, and for a column that stays text. */
     private @Nullable DecimalMark mark;
 
@@ -61,6 +63,10 @@ final class ColumnType {
                 code = first(code, line, content);
             } else {
                 text = first(text, line, content);
+            }
+            if (CellText.mayBeContainer(content)
+                    && !CellText.quoteLongIntegers(content).equals(content)) {
+                jsonWithLongInteger = first(jsonWithLongInteger, line, content);
             }
         } else if (name.equals("_id") && (hasMark || withPoint instanceof Value.Float)) { // an id cannot be a float
             code = first(code, line, content);
@@ -112,6 +118,9 @@ final class ColumnType {
         mark = given == null ? chooseMark(ofTable, file, warnings) : given;
         if (roundedNumber != null) {
             warnings.add(about(file, roundedNumber, "has more digits than a float holds, and is rounded"));
+        }
+        if (jsonWithLongInteger != null) {
+            warnings.add(about(file, jsonWithLongInteger, "has an integer beyond 64 bits, which is kept as a text"));
         }
         if (quotedNumber != null) {
             warnings.add(about(file, quotedNumber, "is quoted, so it stays text"));
@@ -178,7 +187,9 @@ final class ColumnType {
         if (number != null) {
             return number;
         }
-        return CellText.mayBeContainer(cell) ? CellText.container(cell) : CellText.bool(cell);
+        return CellText.mayBeContainer(cell)
+                ? CellText.container(CellText.quoteLongIntegers(cell))
+                : CellText.bool(cell);
     }
 
     /** Such as {@code price (numbers with a decimal comma)}. */

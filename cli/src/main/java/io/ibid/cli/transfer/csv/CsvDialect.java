@@ -47,7 +47,12 @@ record CsvDialect(char separator, long headerLine, boolean quotesEverything) {
                     "this line is taken as the header, and what stands above it is left out ("
                             + Warnings.quote(best.rows().getFirst().firstText())
                             + "); --header-line names another line"));
+        } else if (options.headerLine() == null && best.hasDoubtfulHeader()) {
+            warnings.add(file.at(
+                    dialect.headerLine(),
+                    "this line is taken as the header, though it may be a title; --header-line names another line"));
         }
+
         return dialect;
     }
 

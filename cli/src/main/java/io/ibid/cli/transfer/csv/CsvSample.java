@@ -40,6 +40,9 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
             rows.removeLast(); // may be cut off
         }
         CsvSample untitled = new CsvSample(separator, rows, 0, isBroken);
+        if (mayHaveTitle && !rows.isEmpty() && untitled.usualWidth() == 0) {
+            return new CsvSample(separator, rows, untitled.titleRowsOfOneColumn(), isBroken);
+        }
         CsvSample titled = new CsvSample(separator, rows, mayHaveTitle ? untitled.titleRows() : 0, isBroken);
         return titled.header > 0 && titled.hasPlausibleHeader() ? titled : untitled;
     }
@@ -57,6 +60,32 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
             count++;
         }
         return count;
+    }
+
+    /** With one column, widths tell nothing. A title is then a comment, or several words that only one empty line sets apart. */
+    private int titleRowsOfOneColumn() {
+        int count = 0;
+        while (count + 2 < rows.size() && !CellText.isNumber(rows.get(count + 1).firstText())) {
+            String text = rows.get(count).firstText();
+            boolean isSetApart = text.contains(" ") && isAboveEmptyLine(count) && !isAboveEmptyLine(count + 1);
+            if (!text.startsWith("# ") && !isSetApart) {
+                break;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    private boolean isAboveEmptyLine(int index) {
+        return rows.get(index + 1).line() > rows.get(index).line() + 1;
+    }
+
+    /** Whether the table has one column, and its header could as well be a title above the real header. */
+    boolean hasDoubtfulHeader() {
+        return !hasColumns()
+                && header + 2 < rows.size()
+                && !CellText.isNumber(rows.get(header + 1).firstText())
+                && (rows.get(header).firstText().contains(" ") || isAboveEmptyLine(header));
     }
 
     /** The most frequent width of the rows that the separator splits at all; of equally frequent ones, that of the later rows. */
@@ -88,7 +117,7 @@ record CsvSample(char separator, List<CsvRow> rows, int header, boolean isBroken
     /** Whether an empty line comes between this row and the next full one. */
     private boolean isAboveGap(int index, int filled) {
         for (int next = index + 1; next < rows.size(); next++) {
-            if (rows.get(next).line() > rows.get(next - 1).line() + 1) {
+            if (isAboveEmptyLine(next - 1)) {
                 return true;
             }
             if (rows.get(next).filled() >= filled) {

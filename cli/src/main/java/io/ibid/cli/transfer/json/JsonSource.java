@@ -9,6 +9,7 @@ import io.ibid.cli.transfer.file.TypedDocument;
 import io.ibid.cli.transfer.file.Warnings;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -22,13 +23,19 @@ public final class JsonSource implements EntrySource {
     private final String collection;
     private final Warnings warnings;
     private final RecordPath path;
+    private final List<String> columns;
+
     private final UnaryOperator<Value> wrappers;
 
     public JsonSource(InputFile file, String collection, JsonOptions options, Warnings warnings) {
         this.file = file;
         this.collection = collection;
         this.warnings = warnings;
-        this.path = options.records() == null ? RecordSearch.find(file, warnings) : RecordPath.parse(options.records());
+        RecordSearch.Records records = options.records() == null
+                ? RecordSearch.find(file, warnings)
+                : RecordSearch.Records.at(RecordPath.parse(options.records()));
+        this.path = records.path();
+        this.columns = records.columns();
         this.wrappers = options.keepsWrappers() ? UnaryOperator.identity() : new ExtendedJson(file, warnings)::unwrap;
     }
 
@@ -111,7 +118,7 @@ public final class JsonSource implements EntrySource {
         }
 
         private void emit(long line, @Nullable String id) {
-            Value record = tokens.record();
+            Value record = columns.isEmpty() ? tokens.record() : withNames(tokens.record(), line);
             if (!(record instanceof Value.Struct fields)) {
                 throw file.failure(line, "a document must be a JSON object, but here is " + kind(record));
             }
@@ -119,6 +126,18 @@ public final class JsonSource implements EntrySource {
             documents++;
             consumer.accept(new Entry.Document(line, collection, TypedDocument.plain(document), tokens.recordBytes()));
         }
+    }
+
+    private Value.Struct withNames(Value row, long line) {
+        if (!(row instanceof Value.Array cells) || cells.elements().size() != columns.size()) {
+            throw file.failure(
+                    line, "a row must be an array with one value for each of the " + columns.size() + " columns");
+        }
+        Value.Struct.Builder document = Value.Struct.builder(columns.size());
+        for (int i = 0; i < columns.size(); i++) {
+            document.put(columns.get(i), cells.elements().get(i));
+        }
+        return document.build();
     }
 
     private static Value.Struct withId(Value.Struct fields, String id) {

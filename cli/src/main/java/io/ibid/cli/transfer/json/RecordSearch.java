@@ -5,6 +5,8 @@ import static io.ibid.core.threshold.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ibid.cli.transfer.file.InputFile;
 import io.ibid.cli.transfer.file.Warnings;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,6 +34,9 @@ final class RecordSearch {
                     + "|.*(count|cursor|version|token)|(generated|exported).*|(query)?type|(transaction|commit|request)_?id"
                     + "|offset|limit|skip|size|links|paging|pagination|status|code|ok|success|errors?|warnings|message|kind|object|url");
 
+    /** A list of this name names the cells of rows that are arrays. */
+    private static final Set<String> COLUMN_LISTS = Set.of("columns", "fields", "header", "headers");
+
     private static final int DEPTH_MAX = 3;
 
     private final JsonTokens tokens;
@@ -40,9 +45,21 @@ final class RecordSearch {
     /** The member names of each nested object that has one of the lists in it. */
     private final Map<RecordPath, Set<String>> nestedMembers = new HashMap<>();
 
+    /** The lists of arrays, and the names of their cells. Only members of the top-level object count. */
+    private final List<RecordPath> tables = new ArrayList<>();
+
+    private final List<String> columns = new ArrayList<>();
+
     private boolean areAllObjects = true;
     /** The names that all members of the top-level object have in common; null before the first member. */
     private @Nullable Set<String> sharedNames;
+
+    /** @param columns the field name for each cell of records that are arrays; empty when the records are objects */
+    record Records(RecordPath path, List<String> columns) {
+        static Records at(RecordPath path) {
+            return new Records(path, List.of());
+        }
+    }
 
     /** @param firstNames the member names of the list's first element; empty for an empty list */
     private record RecordList(RecordPath path, Set<String> firstNames) {
@@ -60,13 +77,13 @@ final class RecordSearch {
         this.tokens = tokens;
     }
 
-    static RecordPath find(InputFile file, Warnings warnings) {
+    static Records find(InputFile file, Warnings warnings) {
         if (file.name().isJsonLines()) {
-            return RecordPath.TOP;
+            return Records.at(RecordPath.TOP);
         }
         try (JsonTokens tokens = new JsonTokens(file, warnings)) {
             RecordSearch search = new RecordSearch(tokens);
-            return search.surveyLoneObject() ? search.choose(file, warnings) : RecordPath.TOP;
+            return search.surveyLoneObject() ? search.choose(file, warnings) : Records.at(RecordPath.TOP);
         }
     }
 
@@ -132,18 +149,35 @@ final class RecordSearch {
         if (hasRoom && (first == JsonToken.START_OBJECT || isEmptyResult)) {
             lists.add(new RecordList(path, isEmptyResult ? Set.of() : surveyObject(null)));
         }
+        boolean isTopLevel = path.steps().size() == 1;
+        if (isTopLevel && first == JsonToken.START_ARRAY) {
+            tables.add(path);
+        }
+        boolean namesColumns = isTopLevel && COLUMN_LISTS.contains(name) && columns.isEmpty();
         for (JsonToken token = first; token != JsonToken.END_ARRAY; token = tokens.next()) {
+            if (namesColumns
+                    && token != null
+                    && token.isScalarValue()
+                    && !IMPORT_SURVEYED_MEMBERS.isReachedBy(columns.size())) {
+                Value column = tokens.record();
+                columns.add(column instanceof Value.Text(String text) ? text : Json.write(column));
+            }
+
             tokens.skip();
         }
     }
 
-    private RecordPath choose(InputFile file, Warnings warnings) {
+    private Records choose(InputFile file, Warnings warnings) {
         String oneObject = file.name() + " is one object";
         String remedy = "; --records . imports the object as one document";
         boolean areAllSimilar = sharedNames != null && !sharedNames.isEmpty();
         if (areAllSimilar && members.size() > 1) {
             warnings.add(oneObject + ", whose members are imported as documents, with their names as ids" + remedy);
-            return RecordPath.TOP.then(RecordPath.EVERY_MEMBER);
+            return Records.at(RecordPath.TOP.then(RecordPath.EVERY_MEMBER));
+        }
+        if (tables.size() == 1 && !columns.isEmpty() && Set.copyOf(columns).size() == columns.size()) {
+            warnings.add(oneObject + ", and only its table under " + tables.getFirst() + " is imported" + remedy);
+            return new Records(tables.getFirst(), columns);
         }
         List<RecordList> wrapped = lists.stream().filter(this::holdsTheRecords).toList();
         if (wrapped.size() == 1) {
@@ -153,15 +187,18 @@ final class RecordSearch {
                 warnings.add(oneObject + "; the records under " + records + " are imported, without "
                         + Warnings.shorten(String.join(", ", others), 200) + remedy);
             }
-            return records;
+            return Records.at(records);
         }
         if (!lists.isEmpty() || (areAllObjects && !members.isEmpty())) {
             String path = lists.isEmpty() ? "'*'" : lists.getFirst().records().toString();
             warnings.add(oneObject
                     + ", and is imported as one document; to import records inside it, name their path, such as --records "
                     + path);
+        } else if (!tables.isEmpty()) {
+            warnings.add(oneObject + ", and is imported as one document; the rows under " + tables.getFirst()
+                    + " would need a list \"columns\" of distinct names");
         }
-        return RecordPath.TOP;
+        return Records.at(RecordPath.TOP);
     }
 
     private boolean holdsTheRecords(RecordList list) {
