@@ -1,6 +1,7 @@
 package io.ibid;
 
-import java.util.Locale;
+import io.ibid.peer.runtime.sync.PresenceJson;
+import java.util.stream.Stream;
 
 /** How two peers are connected. */
 public enum DittoConnectionType {
@@ -23,10 +24,10 @@ public enum DittoConnectionType {
 
     /** Of a link that the engine calls {@code tcp}, {@code websocket} and so on. */
     static DittoConnectionType of(String transport) {
-        return switch (transport.toLowerCase(Locale.ROOT)) {
-            case "bluetooth" -> BLUETOOTH;
-            case "websocket", "ws" -> WEBSOCKET;
-            default -> ACCESS_POINT;
-        };
+        String name = PresenceJson.connectionType(transport);
+        return Stream.of(values())
+                .filter(type -> type.text.equals(name))
+                .findAny()
+                .orElseThrow();
     }
 }

@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Json;
-import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.sync.PresenceJson;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A peer in the presence graph. Immutable; equal by everything that it tells. */
 public final class DittoPeer {
+    private final PresenceJson.Peer source;
     private final String peerKey;
     private final String deviceName;
     private final @Nullable String os;
@@ -22,24 +23,26 @@ public final class DittoPeer {
     private final DittoJsonSerializable.ObjectValue identityServiceMetadata;
     private final List<DittoConnection> connections;
 
-    /** @param told what it has told of itself; null: nothing yet */
-    DittoPeer(
-            String peerKey,
-            @Nullable PeerDescription told,
-            Value.Struct identityMetadata,
-            boolean isConnectedToServer,
-            List<DittoConnection> connections) {
-        this.peerKey = peerKey;
+    DittoPeer(PresenceJson.Peer peer) {
+        PeerDescription told = peer.description();
+        this.source = peer;
+        this.peerKey = peer.key();
         this.deviceName = told == null ? "" : told.deviceName();
         this.os = told == null || told.os().isEmpty() ? null : told.os();
         this.version = told == null || told.release().isEmpty() ? null : told.release();
-        this.isConnectedToServer = isConnectedToServer;
+        this.isConnectedToServer = peer.hasServer();
         this.isCompatible = version == null ? null : true;
         this.peerMetadata = Metadata.received(told == null ? "" : told.metadata());
-        this.identityServiceMetadata = Metadata.received(Json.write(identityMetadata));
-        this.connections = connections.stream()
+        this.identityServiceMetadata = Metadata.received(Json.write(peer.identityMetadata()));
+        this.connections = peer.connections().stream()
+                .map(link -> new DittoConnection(
+                        peer.key(), link.peer().toString(), DittoConnectionType.of(link.transport())))
                 .sorted(Comparator.comparing(DittoConnection::getId))
                 .toList();
+    }
+
+    PresenceJson.Peer source() {
+        return source;
     }
 
     /** What names the device; the same as long as its directory exists. */
@@ -146,6 +149,6 @@ public final class DittoPeer {
 
     @Override
     public String toString() {
-        return PresenceJson.of(this);
+        return PresenceJson.peer(source);
     }
 }

@@ -1,10 +1,10 @@
 package io.ibid;
 
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.sync.PresenceJson;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -31,23 +31,12 @@ public final class DittoPresenceGraph {
             Value.Struct ownIdentityMetadata,
             Function<PeerKey, Value.Struct> identityMetadata) {
         return new DittoPresenceGraph(
-                new DittoPeer(own, self, ownIdentityMetadata, mesh.hasServer(), connections(own, mesh.connections())),
-                mesh.others().stream()
-                        .map(member -> new DittoPeer(
-                                member.key().toString(),
-                                member.description(),
-                                identityMetadata.apply(member.key()),
-                                member.hasServer(),
-                                connections(member.key().toString(), member.connections())))
+                new DittoPeer(
+                        new PresenceJson.Peer(own, self, ownIdentityMetadata, mesh.hasServer(), mesh.connections())),
+                PresenceJson.others(mesh, identityMetadata).stream()
+                        .map(DittoPeer::new)
                         .sorted(Comparator.comparing(DittoPeer::getPeerKey))
                         .toList());
-    }
-
-    private static List<DittoConnection> connections(String peer, List<Connection> links) {
-        return links.stream()
-                .map(link ->
-                        new DittoConnection(peer, link.peer().toString(), DittoConnectionType.of(link.transport())))
-                .toList();
     }
 
     /** This peer. */
@@ -62,7 +51,8 @@ public final class DittoPresenceGraph {
 
     /** With fixed keys in a fixed order and no blanks. */
     public String toJson() {
-        return PresenceJson.of(this);
+        return PresenceJson.graph(
+                localPeer.source(), remotePeers.stream().map(DittoPeer::source).toList());
     }
 
     /** The same as {@link #toJson()}. */

@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
@@ -79,12 +80,12 @@ public final class ScriptedDatabase implements ServedDatabase {
     }
 
     @Override
-    public Optional<HeldContent> attachment(AttachmentId id) {
+    public Optional<HeldContent> attachment(AttachmentId id, Permissions reader) {
         return Optional.empty();
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content) {
+    public HeldContent addAttachment(InputStream content, Permissions uploader) {
         throw new UnsupportedOperationException();
     }
 

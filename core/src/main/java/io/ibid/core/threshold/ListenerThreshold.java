@@ -13,6 +13,8 @@ public enum ListenerThreshold implements Threshold {
     HTTP_ATTACHMENT_BYTES(Range.limit(100 << 20)),
     /** Bytes of a multipart form besides its file. */
     HTTP_FORM_OVERHEAD_BYTES(Range.limit(1 << 20)),
+    /** Bytes of one chunk of a request that are buffered beyond what a handler has asked for. */
+    HTTP_UNEXPECTED_CHUNK_BYTES(Range.limit(256 << 10)),
     /** Size from which a response is compressed for a client that accepts gzip. */
     HTTP_GZIP_RESPONSE_BYTES(Range.limit(1_024)),
     /** Addresses or keys that a rate limit remembers, at about 150 bytes each. */

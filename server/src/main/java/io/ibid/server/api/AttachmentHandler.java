@@ -37,7 +37,6 @@ public final class AttachmentHandler {
 
     /** Sends a content, or the range of it that the request names. */
     public void send(Exchange exchange) {
-        exchange.principal().requireUnrestricted();
         try (HeldContent content = find(exchange)) {
             // The id is a hash of the content, which makes it a strong validator.
             String etag = "\"" + content.id() + "\"";
@@ -61,10 +60,13 @@ public final class AttachmentHandler {
         }
     }
 
+    /** A content that the key may not read looks like one that is not here. */
     private HeldContent find(Exchange exchange) {
         String id = exchange.parameter("id");
         return Optional.ofNullable(AttachmentId.parse(id))
-                .flatMap(databases.of(exchange.database())::attachment)
+                .flatMap(parsed -> databases
+                        .of(exchange.database())
+                        .attachment(parsed, exchange.principal().permissions()))
                 .orElseThrow(() -> new Failure(
                                 404,
                                 "store/attachment-not-found",
@@ -100,7 +102,6 @@ public final class AttachmentHandler {
 
     /** Stores the field {@code file} of a form, or a body of bare bytes, and responds with the content's id and length. */
     public void receive(Exchange exchange) throws InterruptedException {
-        exchange.principal().requireUnrestricted();
         String contentType = Objects.requireNonNullElse(exchange.header(HeaderNames.CONTENT_TYPE), BYTES);
         boolean isForm = isForm(contentType);
         Limits limits = exchange.limits();
@@ -113,7 +114,9 @@ public final class AttachmentHandler {
     }
 
     private Value store(Exchange exchange, InputStream file) {
-        try (HeldContent content = databases.of(exchange.database()).addAttachment(file)) {
+        try (HeldContent content = databases
+                .of(exchange.database())
+                .addAttachment(file, exchange.principal().permissions())) {
             exchange.principal().requireValid();
             return Value.Struct.builder()
                     .put("id", Value.of(content.id().toString()))

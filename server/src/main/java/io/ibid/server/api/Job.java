@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.Spool;
 import io.ibid.server.routing.Principal;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ record Job(
         boolean strict,
         Format bodyFormat,
         Format format,
+        Limits limits,
         Deadline deadline,
         BooleanSupplier cancelled) {
 

@@ -76,7 +76,8 @@ final class LiveAnswers implements AutoCloseable {
                 job.strict(),
                 job.bodyFormat(),
                 job.format(),
-                Deadline.ofRequest(),
+                job.limits(),
+                Deadline.ofRequest(job.limits()),
                 () -> closed);
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.server.api;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
@@ -40,11 +41,11 @@ public interface ServedDatabase {
     /** The kind of a statement, {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
     QueryType typeOf(String statement);
 
-    /** The content of an attachment, if all of it is here. */
-    Optional<HeldContent> attachment(AttachmentId id);
+    /** The content of an attachment, if all of it is here and the reader may have it. */
+    Optional<HeldContent> attachment(AttachmentId id, Permissions reader);
 
     /** Stores the rest of the stream as the content of an attachment. */
-    HeldContent addAttachment(InputStream content);
+    HeldContent addAttachment(InputStream content, Permissions uploader);
 
     /** Waits until the commit is published here; false when that did not happen in time. */
     boolean awaitCommit(long commitId, long timeoutMs) throws InterruptedException;

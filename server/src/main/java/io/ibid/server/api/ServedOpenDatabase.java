@@ -1,5 +1,6 @@
 package io.ibid.server.api;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
@@ -57,13 +58,13 @@ public final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
-    public Optional<HeldContent> attachment(AttachmentId id) {
-        return database.attachments().find(id);
+    public Optional<HeldContent> attachment(AttachmentId id, Permissions reader) {
+        return database.attachments().find(id, reader);
     }
 
     @Override
-    public HeldContent addAttachment(InputStream content) {
-        return database.attachments().add(content);
+    public HeldContent addAttachment(InputStream content, Permissions uploader) {
+        return database.attachments().add(content, uploader);
     }
 
     @Override

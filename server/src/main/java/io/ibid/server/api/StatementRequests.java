@@ -11,7 +11,7 @@ import io.ibid.server.http.BodyBudget;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
-import io.ibid.server.http.RequestBody;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.StatementAnswer;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
@@ -59,17 +59,27 @@ public final class StatementRequests {
         ServedDatabase database = databases.of(exchange.database());
         Principal principal = exchange.principal();
         Format bodyFormat = exchange.bodyFormat();
+        Limits limits = exchange.limits();
         Long atLeast = transactionId(exchange);
         try (BodyBudget.Share memory = exchange.bodyMemory()) {
-            byte[] body = RequestBody.read(exchange.request(), memory);
-            Deadline deadline = Deadline.ofRequest();
+            byte[] body = exchange.readBytes(memory);
+            Deadline deadline = Deadline.ofRequest(limits);
             if (atLeast != null) {
                 awaitCommit(database, atLeast);
             }
             principal.requireValid();
             return pool.run(
                     interest -> task.apply(
-                            body, new Job(database, principal, strict, bodyFormat, format, deadline, interest::isGone)),
+                            body,
+                            new Job(
+                                    database,
+                                    principal,
+                                    strict,
+                                    bodyFormat,
+                                    format,
+                                    limits,
+                                    deadline,
+                                    interest::isGone)),
                     deadline,
                     exchange.client());
         }

@@ -1,7 +1,6 @@
 package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_CHECK_INTERVAL_ROWS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -88,8 +87,8 @@ final class StatementRunner {
         try (LongRunners.Pace pace = longRunners.begin()) {
             for (Row row = source.get(); row != null; row = source.get()) {
                 byte[] encoded = encoder.encode(row);
-                if (HTTP_RESPONSE_BYTES.isExceededBy(rows.size() + encoded.length)) {
-                    throw tooLarge(count);
+                if (job.limits().resultBytes().isExceededBy(rows.size() + encoded.length)) {
+                    throw tooLarge(count, job);
                 }
                 rows.write(encoded);
                 if (HTTP_CHECK_INTERVAL_ROWS.observe(++count % HTTP_CHECK_INTERVAL_ROWS.value() == 0)) {
@@ -101,10 +100,10 @@ final class StatementRunner {
         return count;
     }
 
-    private static IbidException tooLarge(int count) {
+    private static IbidException tooLarge(int count, Job job) {
         return new IbidException(
                 ErrorCode.QUERY_EXECUTION,
                 "query result is too large: its first " + count + " documents fill the response limit of "
-                        + Failure.size(HTTP_RESPONSE_BYTES.value()) + "; add LIMIT");
+                        + Failure.size(job.limits().resultBytes().value()) + "; add LIMIT");
     }
 }

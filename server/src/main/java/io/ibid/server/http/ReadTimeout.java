@@ -82,9 +82,15 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
     @Override
     public void headers(ConnectionContext connection, Headers headers) {
         end();
+        ChunkLimit.reset(headers.contains(HeaderNames.TRANSFER_ENCODING));
         if (headers instanceof WritableHeaders<?> writable) {
             normalize(writable);
         }
+    }
+
+    @Override
+    public void data(ConnectionContext connection, byte[] data, int position, int length) {
+        ChunkLimit.check(connection);
     }
 
     /** The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding that means none. */

@@ -25,11 +25,6 @@ public final class RequestBody {
         T read(InputStream body) throws IOException, InterruptedException;
     }
 
-    /** With the default limits. */
-    public static byte[] read(ServerRequest request, BodyBudget.Share memory) throws InterruptedException {
-        return read(request, Limits.DEFAULT, memory);
-    }
-
     /** @throws Refusal 413 above the limit, 400 when the body breaks off, 503 when there is no memory for it */
     public static byte[] read(ServerRequest request, Limits limits, BodyBudget.Share memory)
             throws InterruptedException {
@@ -57,6 +52,7 @@ public final class RequestBody {
             if (isTooLarge) {
                 throw tooLarge.get().refusal();
             }
+            ChunkLimit.expect(limit.value());
             return reader.read(new BoundedStream(in, limit, tooLarge));
         } catch (Refusal | IbidException e) {
             request.context().register(new Unread(in));

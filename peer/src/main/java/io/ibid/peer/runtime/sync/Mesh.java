@@ -4,11 +4,13 @@ import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.peer.runtime.thread.Loop;
+import org.jspecify.annotations.Nullable;
 
 /** What others are told about this device, and what it knows of them. Any thread; has no effect once the database is closed. */
 public final class Mesh {
     private final Database database;
     private final Loop loop;
+    private volatile @Nullable PeerDescription description;
 
     public Mesh(Database database, Loop loop) {
         this.database = database;
@@ -17,6 +19,7 @@ public final class Mesh {
 
     /** Tells the peers that can be reached about this device, from now on. */
     public void introduce(PeerDescription self) {
+        description = self;
         loop.execute(() -> database.presence().introduce(self));
     }
 
@@ -27,6 +30,11 @@ public final class Mesh {
      */
     public void tellServers(boolean enabled, String metadata) {
         loop.execute(() -> database.smallPeerInfo().tell(enabled, metadata));
+    }
+
+    /** What others are told about this device; null until it is introduced. */
+    public @Nullable PeerDescription description() {
+        return description;
     }
 
     /** Who can be reached now, over however many peers. */
