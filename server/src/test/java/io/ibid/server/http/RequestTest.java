@@ -89,7 +89,7 @@ final class RequestTest {
     @ParameterizedTest
     @CsvSource({
         "/, nothing is served at /",
-        "/api/v5/store/find, nothing is served at /api/v5/store/find",
+        "/api/v5/store/search, nothing is served at /api/v5/store/search",
         "/api/v3/store/execute, the API version must be v4 or v5",
         "/other/api/v5/store/execute, this server has no database other",
         "/demo, nothing is served at /demo",
