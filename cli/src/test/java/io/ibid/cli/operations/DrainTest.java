@@ -99,6 +99,21 @@ class DrainTest {
     }
 
     @Test
+    void a_live_query_stream_is_ended_and_does_not_hold_the_drain() throws Exception {
+        String select = "{\"statement\":\"SELECT * FROM c\"}";
+        try (RunningServer server = new RunningServer(folder);
+                StartedRequest stream = new StartedRequest(server, "/api/v5/store/observe", select)) {
+            stream.send(select);
+            assertThat(stream.response.lines().anyMatch(line -> line.startsWith("data:")))
+                    .isTrue();
+            server.server.drain(Duration.ZERO, LONG);
+            assertThat(stream.response.lines().anyMatch("0"::equals))
+                    .as("the last chunk")
+                    .isTrue();
+        }
+    }
+
+    @Test
     void a_request_that_never_finishes_delays_the_drain_only_until_its_timeout() throws Exception {
         try (RunningServer server = new RunningServer(folder);
                 StartedRequest stuck = new StartedRequest(server, "/api/v5/store/execute", INSERT)) {
