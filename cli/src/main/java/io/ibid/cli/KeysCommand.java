@@ -5,16 +5,11 @@ import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Printable;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -150,20 +145,8 @@ final class KeysCommand implements Callable<Integer> {
     }
 
     private static Permissions read(Path file) {
-        int bytesMax = 16 * Permissions.JSON_BYTES_MAX; // leaves room for indentation
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] json = in.readNBytes(bytesMax + 1);
-            if (json.length > bytesMax) {
-                throw CommandFailure.failure("--permissions " + file + " is too large; permissions may take "
-                        + Permissions.JSON_BYTES_MAX + " bytes");
-            }
-            if (Json.parse(json) instanceof Value.Struct rules) {
-                return Permissions.parse(rules);
-            }
-            throw CommandFailure.failure(
-                    "--permissions " + file + " must hold a JSON object with \"read\" and \"write\"");
-        } catch (IOException e) {
-            throw CommandFailure.usage("--permissions " + file + " cannot be read: " + FileErrors.reason(e));
+        try {
+            return Permissions.parse(PermissionsFile.read("--permissions", file));
         } catch (IbidException e) {
             throw CommandFailure.failure("--permissions " + file + ": " + e.getMessage());
         }

@@ -40,6 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             StatusCommand.class,
             SubscriptionsCommand.class,
             KeysCommand.class,
+            RevocationsCommand.class,
             DatabasesCommand.class,
             AuditCommand.class,
             BackupCommand.class,

@@ -50,7 +50,7 @@ final class ServeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ServerOptions server = options.http(Address.of("--http", http));
-        logins.configure(server);
+        logins.configure(server, options.databaseId());
         Address peerAddress = Address.of("--peer", peer);
         DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
         try (ServingProcess process = service.start(database, spec.commandLine())) {

@@ -48,6 +48,7 @@ class MainTest {
                         "package",
                         "peer",
                         "restore",
+                        "revocations",
                         "serve",
                         "shell",
                         "simulate",

@@ -13,6 +13,7 @@ import io.ibid.server.admin.Drain;
 import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.Readiness;
+import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.LegacyHandler;
 import io.ibid.server.api.ObserveHandler;
@@ -26,7 +27,8 @@ import io.ibid.server.audit.FailureAudit;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.auth.Authentication;
-import io.ibid.server.auth.DeviceTokens;
+import io.ibid.server.auth.DeviceCredentials;
+import io.ibid.server.auth.IdentityProviders;
 import io.ibid.server.auth.Login;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
@@ -37,6 +39,7 @@ import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
 import io.ibid.server.sync.SyncEndpoint;
+import io.ibid.server.tls.TlsChoice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -128,14 +131,23 @@ final class Features {
     }
 
     private void addSync() {
-        PerDatabase<DeviceTokens> tokens = databases.attach(
-                database -> new DeviceTokens(database.id(), database.open().deviceKeys(), options.clock()));
-        Login login = new Login(databases, tokens, options.developmentToken());
+        IdentityProviders providers = new IdentityProviders(
+                options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
+        PerDatabase<DeviceCredentials> credentials =
+                databases.attach(database -> new DeviceCredentials(database.open(), providers, options.clock()));
+        verifiers.add((database, credential) -> credentials.of(database).principal(credential));
+        Login login = new Login(databases, credentials, options.clock());
         routes.add(Route.database(GET, "/_ditto/auth/cert", Role.NONE, login::challenge)
                 .withErrors(Login::sendError));
         routes.add(Route.database(POST, "/_ditto/auth/login", Role.NONE, login::login)
                 .withErrors(Login::sendError));
-        new SyncEndpoint(databases, tokens, options.clock()).addTo(sockets);
+        new SyncEndpoint(databases, credentials).addTo(sockets);
+
+        RevocationsHandler revocations = new RevocationsHandler(credentials, audit);
+        routes.add(Route.database(GET, "/api/v4|v5/auth/revocations", Role.ADMIN, revocations::list));
+        routes.add(Route.database(POST, "/api/v4|v5/auth/revocations", Role.ADMIN, revocations::create));
+        routes.add(Route.database(
+                GET, "/api/v5/auth/providers", Role.ADMIN, exchange -> exchange.sendJson(200, providers.describe())));
     }
 
     private void addAdministration() {

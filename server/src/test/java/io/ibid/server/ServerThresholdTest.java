@@ -330,10 +330,7 @@ final class ServerThresholdTest {
         try (Tuning.Scope scope = production.with(LOGIN_LIFE_MS, 0).install();
                 RealServer server = new RealServer(directory.resolve("expired"));
                 OpenDatabase device = deviceOf(server)) {
-            await(() -> device.sync()
-                    .remotePeers()
-                    .toString()
-                    .contains("the login is missing, has expired or belongs to another device"));
+            await(() -> device.sync().remotePeers().toString().contains("the login has expired"));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -10,111 +9,142 @@ import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.DeflateUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.threshold.Threshold;
+import io.ibid.core.value.Value;
+import java.io.IOException;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.text.ParseException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Date;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The JSON web tokens that this server signs (ES256) and takes back: challenges, which live for a minute, and device tokens, which say that
- * the device with a certain key has logged in. Both are good for one database only. Thread-safe.
- */
-public final class DeviceTokens {
-
+/** Writes and reads the JSON web tokens (ES256) of one database's devices. Whether a token is still valid is decided by the caller. Thread-safe. */
+final class DeviceTokens {
     private static final String USE = "use";
-    private static final String CHALLENGE = "challenge";
     private static final String DEVICE = "device";
+    private static final String GRANT = "grant";
+    private static final String DEVELOPMENT = "dev";
 
     private final String databaseId;
-    private final InstantSource clock;
     private final JWSSigner signer;
     private final JWSVerifier verifier;
+    /** Least recently used first. Guarded by itself, like {@link #verifiedBytes}. */
+    private final SequencedMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param server the key pair of the server, on P-256 */
-    public DeviceTokens(String databaseId, KeyPair server, InstantSource clock) {
+    private long verifiedBytes;
+
+    /** @param development for a development login, the {@link DevelopmentLogins#fingerprint} at that time; else null */
+    record Token(String peerKey, Grant grant, @Nullable String development) {}
+
+    private record Verified(Token token, int bytes) {}
+
+    /** @param keys of the database, on P-256 */
+    DeviceTokens(String databaseId, KeyPair keys) {
         this.databaseId = databaseId;
-        this.clock = clock;
         try {
-            signer = new ECDSASigner((ECPrivateKey) server.getPrivate());
-            verifier = new ECDSAVerifier((ECPublicKey) server.getPublic());
+            signer = new ECDSASigner((ECPrivateKey) keys.getPrivate());
+            verifier = new ECDSAVerifier((ECPublicKey) keys.getPublic());
         } catch (JOSEException e) {
             throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server's key cannot sign tokens", e);
         }
     }
 
-    /** Something new to sign, so that nobody can log in with what a device has signed earlier. */
-    public String challenge() {
-        return sign(claims(CHALLENGE, Duration.ofMillis(LOGIN_CHALLENGE_LIFE_MS.value()))
-                .jwtID(UUID.randomUUID().toString()));
-    }
-
-    public boolean isChallenge(String token) {
-        return read(token, CHALLENGE, LOGIN_CHALLENGE_LIFE_MS) != null;
-    }
-
-    /** The token of a device. */
-    public String issue(String peerKey, Duration life) {
-        return sign(claims(DEVICE, life).subject(peerKey));
-    }
-
-    /**
-     * Until when a token is good, when it is one of this device.
-     *
-     * @return null when it is not
-     */
-    public @Nullable Instant validUntil(String token, String peerKey) {
-        JWTClaimsSet claims = read(token, DEVICE, LOGIN_LIFE_MS);
-        return claims != null && peerKey.equals(claims.getSubject())
-                ? claims.getExpirationTime().toInstant()
-                : null;
-    }
-
-    private JWTClaimsSet.Builder claims(String use, Duration life) {
-        Instant now = clock.instant();
-        return new JWTClaimsSet.Builder()
-                .audience(databaseId)
-                .issueTime(Date.from(now))
-                .expirationTime(Date.from(now.plus(life)))
-                .claim(USE, use);
-    }
-
-    private String sign(JWTClaimsSet.Builder claims) {
-        SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), claims.build());
+    /** The grant is compressed, so that a token with many rules still fits into an HTTP header. */
+    String sign(Token token) {
+        Grant grant = token.grant();
         try {
-            token.sign(signer);
-        } catch (JOSEException e) {
+            JWTClaimsSet claims = new JWTClaimsSet.Builder()
+                    .audience(databaseId)
+                    .subject(token.peerKey())
+                    .issueTime(Date.from(Instant.ofEpochMilli(grant.issuedAtMs())))
+                    .expirationTime(Date.from(Instant.ofEpochMilli(grant.expiresAtMs())))
+                    .claim(USE, DEVICE)
+                    .claim(
+                            GRANT,
+                            Base64URL.encode(DeflateUtils.compress(grant.encode()))
+                                    .toString())
+                    .claim(DEVELOPMENT, token.development())
+                    .build();
+            SignedJWT jwt = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), claims);
+            jwt.sign(signer);
+            return jwt.serialize();
+        } catch (JOSEException | IOException e) {
             throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "cannot sign a token: " + e.getMessage(), e);
         }
-        return token.serialize();
     }
 
-    private @Nullable JWTClaimsSet read(String text, String use, Threshold life) {
+    /** Null if this database did not sign the text. */
+    @Nullable
+    Token verify(String text) {
         try {
-            SignedJWT token = SignedJWT.parse(text);
-            if (!token.verify(verifier)) {
+            SignedJWT jwt = SignedJWT.parse(text);
+            if (!jwt.verify(verifier)) {
                 return null;
             }
-            JWTClaimsSet claims = token.getJWTClaimsSet();
-            boolean isGood = List.of(databaseId).equals(claims.getAudience())
-                    && use.equals(claims.getStringClaim(USE))
-                    && claims.getExpirationTime() != null
-                    && !life.observe(
-                            !clock.instant().isBefore(claims.getExpirationTime().toInstant()));
-            return isGood ? claims : null;
-        } catch (ParseException | JOSEException noTokenOfOurs) {
+            JWTClaimsSet claims = jwt.getJWTClaimsSet();
+            if (!List.of(databaseId).equals(claims.getAudience()) || !DEVICE.equals(claims.getStringClaim(USE))) {
+                return null;
+            }
+            String grant = claims.getStringClaim(GRANT);
+            return grant == null
+                    ? ofFirstRelease(claims)
+                    : new Token(
+                            claims.getSubject(),
+                            Grant.decode(DeflateUtils.decompress(new Base64URL(grant).decode())),
+                            claims.getStringClaim(DEVELOPMENT));
+        } catch (ParseException | JOSEException | IOException notOurs) {
             return null;
+        }
+    }
+
+    /** Version 0.1 had development logins only, and did not record whether they needed a token. */
+    private static Token ofFirstRelease(JWTClaimsSet claims) {
+        Grant grant = new Grant(
+                DevelopmentLogins.USER_ID,
+                Permissions.ALL,
+                Value.Struct.EMPTY,
+                false,
+                claims.getIssueTime().toInstant().toEpochMilli(),
+                claims.getExpirationTime().toInstant().toEpochMilli());
+        return new Token(claims.getSubject(), grant, DevelopmentLogins.ANY_TOKEN);
+    }
+
+    /** As {@link #verify}, for a token that comes with every HTTP request: checking the signature costs more than most statements. */
+    @Nullable
+    Token verifyCached(String text) {
+        synchronized (verified) {
+            Verified known = verified.get(text);
+            if (known != null) {
+                return known.token();
+            }
+        }
+        Token token = verify(text);
+        if (token != null) {
+            remember(text, new Verified(token, text.length() + token.grant().encode().length));
+        }
+        return token;
+    }
+
+    private void remember(String text, Verified entry) {
+        synchronized (verified) {
+            if (verified.put(text, entry) == null) {
+                verifiedBytes += entry.bytes();
+            }
+            while (VERIFIED_TOKENS_BYTES.isExceededBy(verifiedBytes)) {
+                verifiedBytes -= verified.pollFirstEntry().getValue().bytes();
+            }
         }
     }
 }

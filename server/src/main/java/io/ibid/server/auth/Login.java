@@ -1,197 +1,158 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
 import static io.ibid.core.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
-import io.helidon.webserver.http.ServerRequest;
+import io.helidon.http.HeaderNames;
+import io.helidon.http.Status;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.Logins;
-import io.ibid.peer.transport.PublicPoint;
 import io.ibid.peer.transport.Rejections;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Failure;
-import io.ibid.server.http.Refusal;
 import io.ibid.server.routing.Exchange;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
-import java.time.Duration;
-import java.util.Base64;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
+import java.time.InstantSource;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code GET /_ditto/auth/cert} hands out a challenge, {@code POST /_ditto/auth/login} a device token for it. The user is refused with
- * status 401 and a reason, a request that is none with 400. See docs/http.md.
+ * The routes of a login: {@code GET /_ditto/auth/cert} returns a challenge, and {@code POST /_ditto/auth/login} exchanges the signed
+ * challenge and the user's token for credentials. Status 401 means that the token is rejected, and 503 that the device should retry.
  */
 public final class Login {
     private static final Logger log = LoggerFactory.getLogger(Login.class);
+    private static final String RETRY_AFTER_SECONDS = "5";
+    private static final int QUOTED_CHARS = 64;
 
     private final Databases databases;
-    private final PerDatabase<DeviceTokens> tokens;
-    private final ECPublicKey curve;
-    private final @Nullable String developmentToken;
+    private final PerDatabase<DeviceCredentials> credentials;
+    private final Challenges challenges;
     private final Rejections rejections = new Rejections();
-    private final AtomicBoolean warned = new AtomicBoolean();
 
-    /** @param developmentToken what devices must show; null: anything will do */
-    public Login(Databases databases, PerDatabase<DeviceTokens> tokens, @Nullable String developmentToken) {
+    public Login(Databases databases, PerDatabase<DeviceCredentials> credentials, InstantSource clock) {
         this.databases = databases;
-        this.tokens = tokens;
-        this.curve = (ECPublicKey) databases.main().open().deviceKeys().getPublic();
-        this.developmentToken = developmentToken;
+        this.credentials = credentials;
+        this.challenges = new Challenges(
+                (ECPublicKey) databases.main().open().deviceKeys().getPublic(), clock);
     }
 
     public void challenge(Exchange exchange) {
-        String challenge = tokens.of(exchange.database()).challenge();
-        exchange.sendJson(
+        send(
+                exchange,
                 200,
-                Value.Struct.builder(1).put("challenge", Value.of(challenge)).build());
+                Value.Struct.builder(1)
+                        .put("challenge", Value.of(challenges.issue()))
+                        .build());
     }
 
     public void login(Exchange exchange) {
-        Value.Struct asked = body(exchange.request());
-        if (asked == null) {
-            throw new IbidException(
-                    ErrorCode.VALIDATION,
-                    "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes");
-        }
-        String peerKey = text(asked, "peerKey");
-        String client = peerKey.isEmpty() ? exchange.request().remotePeer().host() : peerKey;
+        String client = exchange.clientAddress().getHostAddress();
         try {
-            HostedDatabase database = database(exchange, asked);
-            // The challenge is that of the URL's database, which a plain URL leaves open.
-            String refusal = refusal(asked, peerKey, tokens.of(exchange.database()));
-            if (refusal != null) {
-                throw Failure.unauthorized(refusal).refusal();
-            }
+            Value.Struct body = body(exchange);
+            HostedDatabase database = database(exchange, body);
+            PeerKey device = peerKey(body);
+            client = device + " at " + client;
+            challenges.redeem(text(body, "challenge"), text(body, "signature"), device);
+            Value.Struct response = credentials
+                    .of(database)
+                    .logIn(
+                            device,
+                            text(body, "provider"),
+                            text(body, "token"),
+                            exchange.request().headers());
             rejections.reset(client);
-            exchange.sendJson(200, accepted(peerKey, tokens.of(database)));
-        } catch (Refusal refusal) {
-            String reason = refusal.failure().description();
-            if (rejections.isNew(client, reason)) {
-                log.warn("login of {} refused: {}", client, reason);
+            send(exchange, 200, response);
+        } catch (LoginException e) {
+            if (rejections.isNew(client, e.logMessage())) {
+                log.warn("login of {} refused: {}", client, e.logMessage());
             }
-            throw refusal;
+            if (e.status().equals(Status.SERVICE_UNAVAILABLE_503)) {
+                exchange.response().header(HeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
+            }
+            sendError(exchange, e.status().code(), String.valueOf(e.getMessage()), e.clientInfo());
         }
     }
 
+    private static Value.Struct body(Exchange exchange) throws LoginException {
+        try {
+            byte[] body = exchange.request().content().inputStream().readNBytes(LOGIN_REQUEST_BYTES.intValue() + 1);
+            if (!LOGIN_REQUEST_BYTES.isExceededBy(body.length) && Json.parse(body) instanceof Value.Struct object) {
+                return object;
+            }
+            throw invalidBody();
+        } catch (IOException | MalformedException e) {
+            throw invalidBody();
+        }
+    }
+
+    private static LoginException invalidBody() {
+        String reason = "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes";
+        return new LoginException(Status.BAD_REQUEST_400, reason, Value.NULL);
+    }
+
     /** The database that the body names. It must agree with the URL, if that names one. */
-    private HostedDatabase database(Exchange exchange, Value.Struct asked) {
-        String id = text(asked, "databaseID").isEmpty() ? text(asked, "appID") : text(asked, "databaseID");
+    private HostedDatabase database(Exchange exchange, Value.Struct body) throws LoginException {
+        String id = text(body, "databaseID").isEmpty() ? text(body, "appID") : text(body, "databaseID");
         String addressed = exchange.database().id();
         if (exchange.namesDatabase() && !id.equals(addressed)) {
-            throw Failure.notFound(
-                            "the URL names the database \"" + addressed + "\", but the login is for \"" + id + "\"")
-                    .refusal();
+            String reason = "the URL names the database \"" + addressed + "\", but the login is for " + quote(id);
+            throw new LoginException(Status.NOT_FOUND_404, reason, Value.NULL);
         }
         HostedDatabase database = databases.find(id);
         if (database == null || !database.id().equals(id)) {
-            throw Failure.unauthorized("this server has no database \"" + id + "\"; it serves \"" + addressed
-                            + "\" (set with --database)")
-                    .refusal();
+            throw LoginException.rejected("this server has no database " + quote(id) + "; it serves \"" + addressed
+                    + "\" (set with --database)");
         }
         return database;
     }
 
-    private static Value.@Nullable Struct body(ServerRequest request) {
+    /** Quotes a stranger's text for the log: short, and on one line. */
+    private static String quote(String text) {
+        return Json.write(Value.of(text.codePoints()
+                .limit(QUOTED_CHARS)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining())));
+    }
+
+    private static PeerKey peerKey(Value.Struct body) throws LoginException {
         try {
-            byte[] body = request.content().inputStream().readNBytes(LOGIN_REQUEST_BYTES.intValue() + 1);
-            return !LOGIN_REQUEST_BYTES.isExceededBy(body.length) && Json.parse(body) instanceof Value.Struct struct
-                    ? struct
-                    : null;
-        } catch (IOException | MalformedException noObject) {
-            return null;
+            return PeerKey.parse(text(body, "peerKey"));
+        } catch (IbidException | IllegalArgumentException e) {
+            throw LoginException.rejected("peerKey is missing, or is not a peer key");
         }
     }
 
-    private @Nullable String refusal(Value.Struct asked, String peerKey, DeviceTokens challenges) {
-        String provider = text(asked, "provider");
-        if (!provider.equals(Logins.DEVELOPMENT)) {
-            return "unknown authentication provider \"" + provider + "\"; this server supports only "
-                    + Logins.DEVELOPMENT;
-        }
-        if (!isToken(text(asked, "token"))) {
-            return "the token does not match the server's --dev-token";
-        }
-        if (!challenges.isChallenge(text(asked, "challenge"))) {
-            return "the challenge was not issued by this server, or is older than a minute";
-        }
-        return isSigned(text(asked, "challenge"), text(asked, "signature"), peerKey)
-                ? null
-                : "the challenge is not signed with the peer key";
+    private static String text(Value.Struct body, String field) {
+        return body.get(field) instanceof Value.Text(String text) ? text : "";
     }
 
-    private boolean isToken(String token) {
-        if (developmentToken == null) {
-            if (warned.compareAndSet(false, true)) {
-                log.warn("any development token is accepted: serve was started without --dev-token");
-            }
-            return true;
-        }
-        return MessageDigest.isEqual(
-                token.getBytes(StandardCharsets.UTF_8), developmentToken.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private boolean isSigned(String challenge, String signature, String peerKey) {
-        try {
-            Signature verifier = Signature.getInstance("SHA256withECDSA");
-            verifier.initVerify(PublicPoint.key(PeerKey.parse(peerKey).bytes(), curve));
-            verifier.update(challenge.getBytes(StandardCharsets.UTF_8));
-            return verifier.verify(Base64.getUrlDecoder().decode(signature));
-        } catch (GeneralSecurityException | IllegalArgumentException | IbidException noSignature) {
-            return false;
-        }
-    }
-
-    private static Value.Struct accepted(String peerKey, DeviceTokens issuer) {
-        Duration life = Duration.ofMillis(LOGIN_LIFE_MS.value());
-        Value.Struct everything = Value.Struct.builder(2)
-                .put("everything", Value.of(true))
-                .put("queriesByCollection", Value.Struct.builder(0).build())
-                .build();
-        Value.Struct permissions = Value.Struct.builder(3)
-                .put("read", everything)
-                .put("write", everything)
-                .put("remoteQuery", Value.of(true))
-                .build();
-        return Value.Struct.builder(6)
-                .put("jwt", Value.of(issuer.issue(peerKey, life)))
-                .put("caCertificates", new Value.Array(List.of()))
-                .put("userID", Value.of("development"))
-                .put("expirationSeconds", Value.of(life.toSeconds()))
-                .put("permissions", permissions)
-                .put("clientInfo", Value.Struct.builder(0).build())
-                .build();
-    }
-
-    private static String text(Value.Struct asked, String field) {
-        return asked.get(field) instanceof Value.Text text ? text.value() : "";
-    }
-
-    /** The error body of the login routes. */
+    /** Sends a failure in the body that devices expect. */
     public static void sendError(Exchange exchange, Failure failure) {
+        sendError(exchange, failure.status(), failure.description(), Value.NULL);
+    }
+
+    private static void sendError(Exchange exchange, int status, String description, Value clientInfo) {
         Value.Struct error = Value.Struct.builder(1)
-                .put("description", Value.of(failure.description()))
+                .put("description", Value.of(description))
                 .build();
-        exchange.sendJson(
-                failure.status(),
+        send(
+                exchange,
+                status,
                 Value.Struct.builder(2)
                         .put("error", error)
-                        .put("clientInfo", Value.NULL)
+                        .put("clientInfo", clientInfo)
                         .build());
+    }
+
+    private static void send(Exchange exchange, int status, Value.Struct body) {
+        exchange.response().header(HeaderNames.CACHE_CONTROL, "no-store");
+        exchange.sendJson(status, body);
     }
 }

@@ -3,15 +3,21 @@ package io.ibid.server.auth;
 import io.helidon.http.Status;
 import io.ibid.core.value.Value;
 
-/** A failed login. The message goes to the device and to the log, so it never contains a token, a secret or a provider's address. */
+/** A failed login. The message goes to the device, so it never contains a secret or a provider's address. */
 final class LoginException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Status status;
+    private final String logMessage;
     private final transient Value clientInfo;
 
     LoginException(Status status, String message, Value clientInfo) {
+        this(status, message, message, clientInfo);
+    }
+
+    private LoginException(Status status, String message, String logMessage, Value clientInfo) {
         super(message, null, false, false);
+        this.logMessage = logMessage;
         this.status = status;
         this.clientInfo = clientInfo;
     }
@@ -21,9 +27,20 @@ final class LoginException extends Exception {
         return new LoginException(Status.UNAUTHORIZED_401, reason, Value.NULL);
     }
 
+    /** The log omits the name: an application that swaps its arguments sends its token there. */
+    static LoginException unknownProvider(String name, String known) {
+        String start = "unknown authentication provider";
+        String end = "; this server has " + known;
+        return new LoginException(Status.UNAUTHORIZED_401, start + " \"" + name + "\"" + end, start + end, Value.NULL);
+    }
+
     /** Nothing was decided about the token, so the device should retry. */
     static LoginException unavailable(String cause) {
         return new LoginException(Status.SERVICE_UNAVAILABLE_503, cause + "; try again later", Value.NULL);
+    }
+
+    String logMessage() {
+        return logMessage;
     }
 
     Status status() {

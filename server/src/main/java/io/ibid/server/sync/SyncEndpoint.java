@@ -15,13 +15,12 @@ import io.helidon.websocket.WsSession;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.server.auth.DeviceTokens;
+import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,21 +31,20 @@ public final class SyncEndpoint {
     private static final String PATH = "/_ditto";
 
     private final Databases databases;
-    private final PerDatabase<DeviceTokens> tokens;
-    private final InstantSource clock;
+    private final PerDatabase<DeviceCredentials> credentials;
 
-    public SyncEndpoint(Databases databases, PerDatabase<DeviceTokens> tokens, InstantSource clock) {
+    public SyncEndpoint(Databases databases, PerDatabase<DeviceCredentials> credentials) {
         this.databases = databases;
-        this.tokens = tokens;
-        this.clock = clock;
+        this.credentials = credentials;
     }
 
     public void addTo(WsRouting.Builder sockets) {
         sockets.endpoint(PATH, Connection::new).endpoint("/{database}" + PATH, Connection::new);
     }
 
-    private SyncSocket socketOf(HostedDatabase database) {
-        return new SyncSocket(tokens.of(database), clock, database.open().sync()::attach);
+    private SyncSocket socketOf(HostedDatabase database, Headers upgrade) {
+        return new SyncSocket(
+                credentials.of(database).verifierFor(upgrade), database.open().sync()::attach);
     }
 
     private @Nullable HostedDatabase namedBy(String path, Headers headers) {
@@ -84,11 +82,16 @@ public final class SyncEndpoint {
 
     /** Chooses the database of one connection, then delegates to its socket. Confined to the connection's thread. */
     private final class Connection implements WsListener {
-        private WsListener socket = new AwaitingHello();
+        private WsListener socket = new WsListener() {};
 
         /** Stands in for the socket until the first message names the database. A device sends its HELLO without waiting for ours. */
         private final class AwaitingHello implements WsListener {
             private final CompletableFuture<Boolean> spoke = new CompletableFuture<>();
+            private final Headers upgrade;
+
+            AwaitingHello(Headers upgrade) {
+                this.upgrade = upgrade;
+            }
 
             @Override
             public void onOpen(WsSession session) {
@@ -114,7 +117,7 @@ public final class SyncEndpoint {
 
             private WsListener open(HostedDatabase database, WsSession session) {
                 spoke.complete(true);
-                socket = socketOf(database);
+                socket = socketOf(database, upgrade);
                 socket.onOpen(session);
                 return socket;
             }
@@ -124,7 +127,9 @@ public final class SyncEndpoint {
         public Optional<Headers> onHttpUpgrade(HttpPrologue prologue, Headers headers) {
             HostedDatabase named = namedBy(prologue.uriPath().path(), headers);
             if (named != null || databases.hasOnlyMain()) {
-                socket = socketOf(named != null ? named : databases.main());
+                socket = socketOf(named != null ? named : databases.main(), headers);
+            } else {
+                socket = new AwaitingHello(headers);
             }
             return Optional.empty();
         }

@@ -14,13 +14,10 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.Wire;
-import io.ibid.server.auth.DeviceTokens;
+import io.ibid.server.auth.DeviceCredentials.HelloVerifier;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -43,14 +40,12 @@ final class SyncSocket implements WsListener, Wire {
     private static final int MASK_BYTES = 4;
     private static final byte[] END = new byte[0];
 
-    private final DeviceTokens tokens;
-    private final InstantSource clock;
+    private final HelloVerifier verifier;
     private final Consumer<Wire> opened;
     private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WEBSOCKET_QUEUED_FRAMES.intValue());
     private byte[] partial = new byte[0];
     private volatile @Nullable WsSession session;
     private volatile @Nullable Thread connection;
-    private volatile @Nullable Instant validUntil;
     private volatile @Nullable String failure;
     /** The connection has ended, so nothing can be said any more. */
     private volatile boolean gone;
@@ -59,9 +54,8 @@ final class SyncSocket implements WsListener, Wire {
     private volatile boolean closed;
 
     /** @param opened takes the wire when the connection is there */
-    SyncSocket(DeviceTokens tokens, InstantSource clock, Consumer<Wire> opened) {
-        this.tokens = tokens;
-        this.clock = clock;
+    SyncSocket(HelloVerifier verifier, Consumer<Wire> opened) {
+        this.verifier = verifier;
         this.opened = opened;
     }
 
@@ -111,10 +105,7 @@ final class SyncSocket implements WsListener, Wire {
         byte[] all = Arrays.copyOf(partial, partial.length + more.length);
         System.arraycopy(more, 0, all, partial.length, more.length);
         partial = last ? END : all;
-        Instant until = validUntil;
-        if (until != null && !clock.instant().isBefore(until)) {
-            reject(from, "the login has expired");
-        } else if (last && all.length < 2) {
+        if (last && all.length < 2) {
             reject(from, "a WebSocket message of " + all.length + " bytes is too short for a frame");
         } else if (last) {
             put(all);
@@ -282,14 +273,6 @@ final class SyncSocket implements WsListener, Wire {
             throw new IbidException(
                     ErrorCode.AUTHENTICATION_FAILED, "a peer that logged in as a device announced itself as a server");
         }
-        Instant until = tokens.validUntil(
-                new String(credential, StandardCharsets.US_ASCII),
-                PeerKey.of(peerKey).toString());
-        if (until == null) {
-            throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED, "the login is missing, has expired or belongs to another device");
-        }
-        validUntil = until;
-        return Grant.UNRESTRICTED;
+        return verifier.verify(PeerKey.of(peerKey), credential);
     }
 }

@@ -3,7 +3,6 @@ package io.ibid.server.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.helidon.common.buffers.BufferData;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsSession;
@@ -24,7 +23,6 @@ import io.ibid.peer.transport.Login;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Wire;
-import io.ibid.server.auth.DeviceTokens;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -33,11 +31,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,51 +163,11 @@ class SyncOverWebSocketTest {
     }
 
     @Test
-    void the_login_of_another_device_is_no_use() throws Exception {
-        String stolen;
-        try (OpenDatabase other = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("other"), "shop"))) {
-            stolen = other.sync()
-                    .logins()
-                    .login(address(), Logins.DEVELOPMENT, TOKEN)
-                    .credential();
-        }
-        DeviceTokens tokens = new DeviceTokens("shop", server.deviceKeys(), InstantSource.system());
-        assertThat(tokens.validUntil(stolen, device.peerKey())).isNull();
-        assertThat(tokens.validUntil(tokens.challenge(), device.peerKey())).isNull();
-        assertThat(tokens.validUntil("no token", device.peerKey())).isNull();
-        assertThat(tokens.validUntil(tokens.issue(device.peerKey(), Duration.ofSeconds(-1)), device.peerKey()))
-                .isNull();
-        assertThat(tokens.validUntil(tokens.issue(device.peerKey(), Duration.ofMinutes(1)), device.peerKey()))
-                .isNotNull();
-        assertThat(new DeviceTokens("other-shop", server.deviceKeys(), InstantSource.system())
-                        .validUntil(tokens.issue(device.peerKey(), Duration.ofMinutes(1)), device.peerKey()))
-                .isNull();
-    }
-
-    @Test
-    void a_session_needs_a_login_and_ends_with_it() throws Exception {
-        Instant[] now = {Instant.parse("2026-01-01T00:00:00Z")};
-        InstantSource clock = () -> now[0];
-        DeviceTokens tokens = new DeviceTokens("shop", server.deviceKeys(), clock);
+    void a_device_cannot_announce_itself_as_a_server() {
         byte[] key = PeerKey.parse(device.peerKey()).bytes();
-        byte[] login = tokens.issue(device.peerKey(), Duration.ofHours(1)).getBytes(StandardCharsets.US_ASCII);
-        SyncSocket socket = new SyncSocket(tokens, clock, wire -> {});
-        WsSession connection = (WsSession) Proxy.newProxyInstance(
-                WsSession.class.getClassLoader(), new Class<?>[] {WsSession.class}, (proxy, method, arguments) -> null);
-        assertThatThrownBy(() -> socket.authenticate(key, false, new byte[0]))
-                .hasMessage("the login is missing, has expired or belongs to another device");
-        assertThatThrownBy(() ->
-                        socket.authenticate(PeerKey.parse(server.peerKey()).bytes(), false, login))
-                .hasMessage("the login is missing, has expired or belongs to another device");
-        assertThatThrownBy(() -> socket.authenticate(key, true, login))
+        assertThat(socket(wire -> {}).authenticate(key, false, new byte[0])).isEqualTo(Grant.UNRESTRICTED);
+        assertThatThrownBy(() -> socket(wire -> {}).authenticate(key, true, new byte[0]))
                 .hasMessage("a peer that logged in as a device announced itself as a server");
-        assertThat(socket.authenticate(key, false, login)).isEqualTo(Grant.UNRESTRICTED);
-        socket.onMessage(connection, BufferData.create(new byte[] {1, 2, 3}), true);
-        assertThat(socket.read()).containsExactly(1, 2, 3);
-        now[0] = now[0].plus(Duration.ofHours(2));
-        socket.onMessage(connection, BufferData.create(new byte[] {1, 2, 3}), true);
-        assertThatThrownBy(socket::read).isInstanceOf(IOException.class).hasMessage("the login has expired");
-        assertThatThrownBy(() -> socket.authenticate(key, false, login)).hasMessageContaining("expired");
     }
 
     /** The thread in which the web server reads a connection; ends when the test says so, or when it is interrupted. */
@@ -235,19 +190,16 @@ class SyncOverWebSocketTest {
         return thread;
     }
 
-    private SyncSocket socket() {
-        InstantSource clock = InstantSource.system();
-        return new SyncSocket(new DeviceTokens("shop", server.deviceKeys(), clock), clock, wire -> {});
+    private static SyncSocket socket(Consumer<Wire> opened) {
+        return new SyncSocket((peer, credential) -> Grant.UNRESTRICTED, opened);
     }
 
     @Test
     void to_write_to_a_device_that_has_gone_fails_as_with_any_socket() throws Exception {
         CompletableFuture<Wire> opened = new CompletableFuture<>();
-        InstantSource clock = InstantSource.system();
-        DeviceTokens tokens = new DeviceTokens("shop", server.deviceKeys(), clock);
         WebServer web = WebServer.builder()
                 .shutdownHook(false)
-                .addRouting(WsRouting.builder().endpoint("/", () -> new SyncSocket(tokens, clock, opened::complete)))
+                .addRouting(WsRouting.builder().endpoint("/", () -> socket(opened::complete)))
                 .build()
                 .start();
         try (HttpClient client = HttpClient.newHttpClient()) {
@@ -269,7 +221,7 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_connection_that_breaks_without_a_word_has_ended() throws Exception {
-        SyncSocket socket = socket();
+        SyncSocket socket = socket(wire -> {});
         CountDownLatch end = new CountDownLatch(1);
         reading(socket, end);
         end.countDown();
@@ -278,7 +230,7 @@ class SyncOverWebSocketTest {
 
     @Test
     void a_device_that_does_not_read_is_cut_without_writing_to_it() throws Exception {
-        SyncSocket socket = socket();
+        SyncSocket socket = socket(wire -> {});
         Thread thread = reading(socket, new CountDownLatch(1));
         socket.close();
         thread.join();
@@ -290,16 +242,10 @@ class SyncOverWebSocketTest {
     void what_is_no_login_gets_a_reason() throws Exception {
         assertThat(post("{")).startsWith("400 ").contains("the body is not a JSON object");
         assertThat(post("{}")).startsWith("401 ").contains("this server has no database");
-        assertThat(post("{'databaseID': 'shop', 'provider': '__playgroundProvider', 'token': 'open sesame'}"
-                        .replace('\'', '"')))
+        assertThat(post("{\"appID\": \"shop\"}")).startsWith("401 ").contains("peerKey is missing");
+        assertThat(post("{\"databaseID\": \"shop\", \"peerKey\": \"" + device.peerKey() + "\"}"))
                 .startsWith("401 ")
                 .contains("the challenge was not issued by this server");
-        String challenge = new DeviceTokens("shop", server.deviceKeys(), InstantSource.system()).challenge();
-        assertThat(post(("{'appID': 'shop', 'provider': '__playgroundProvider', 'token': 'open sesame', 'challenge': '"
-                                + challenge + "', 'signature': 'AAAA', 'peerKey': '" + device.peerKey() + "'}")
-                        .replace('\'', '"')))
-                .startsWith("401 ")
-                .contains("the challenge is not signed with the peer key");
         HttpResponse<String> asked = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(url() + "/_ditto/auth/login"))

@@ -1,0 +1,39 @@
+package io.ibid.cli;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads the JSON of permissions, or of a template for them, from the file that an option names. */
+final class PermissionsFile {
+    /** Leaves room for indentation. */
+    private static final int BYTES_MAX = 16 * Permissions.JSON_BYTES_MAX;
+
+    private PermissionsFile() {}
+
+    static Value.Struct read(String option, Path file) {
+        String subject = option + " " + file;
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] json = in.readNBytes(BYTES_MAX + 1);
+            if (json.length > BYTES_MAX) {
+                throw CommandFailure.failure(
+                        subject + " is too large; permissions may take " + Permissions.JSON_BYTES_MAX + " bytes");
+            }
+            if (Json.parse(json) instanceof Value.Struct rules) {
+                return rules;
+            }
+            throw CommandFailure.failure(subject + " must hold a JSON object with \"read\" and \"write\"");
+        } catch (IOException e) {
+            throw CommandFailure.usage(subject + " cannot be read: " + FileErrors.reason(e));
+        } catch (MalformedException e) {
+            throw CommandFailure.failure(subject + ": " + e.getMessage());
+        }
+    }
+}

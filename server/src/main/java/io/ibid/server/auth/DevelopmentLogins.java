@@ -1,0 +1,123 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+
+import io.helidon.http.Header;
+import io.helidon.http.Headers;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.Logins;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Development logins, which grant every right. With a development token, a device must present that token. Without one, any token is
+ * accepted, but only while the server has no provider and the request can only have come from this machine. Thread-safe.
+ */
+final class DevelopmentLogins {
+    static final String USER_ID = "development";
+    /** The {@link #fingerprint} of a server that accepts any token. */
+    static final String ANY_TOKEN = "any";
+
+    private static final Logger log = LoggerFactory.getLogger(DevelopmentLogins.class);
+    private static final Pattern FORWARDING_HEADER = Pattern.compile(
+            "via|(x-)?(original-)?forwarded(-.*)?|.*-(real|client|connecting)-ip|x-envoy-external-address");
+    private static final Pattern LOCAL_ORIGIN =
+            Pattern.compile("[a-z]+://(([a-z0-9_-]+\\.)*localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?/?");
+
+    private final @Nullable String token;
+    /** Why the configuration rules out logins without a development token; null if it does not. */
+    private final @Nullable String exposure;
+
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    DevelopmentLogins(@Nullable String token, boolean hasProviders, boolean isLoopback) {
+        this.token = token;
+        this.exposure = hasProviders
+                ? "this server has an authentication provider"
+                : isLoopback ? null : "this server listens beyond loopback";
+    }
+
+    boolean isEnabled() {
+        return token != null || exposure == null;
+    }
+
+    Value.Struct describe() {
+        return Value.Struct.builder()
+                .put("name", Value.of(Logins.DEVELOPMENT))
+                .put("type", Value.of("development"))
+                .put("requiresToken", Value.of(token != null))
+                .build();
+    }
+
+    Identity authenticate(String presented, Headers request) throws LoginException {
+        String refusal = refusal(request);
+        if (refusal != null) {
+            throw LoginException.rejected(refusal);
+        }
+        if (token != null && !MessageDigest.isEqual(utf8(presented), utf8(token))) {
+            throw LoginException.rejected("the token does not match the server's --dev-token");
+        }
+        if (token == null && warned.compareAndSet(false, true)) {
+            log.warn("any development token is accepted: serve was started without --dev-token");
+        }
+        Duration lifetime = Duration.ofMillis(LOGIN_LIFE_MS.value());
+        return new Identity(USER_ID, Permissions.ALL, lifetime, Value.Struct.EMPTY, Value.Struct.EMPTY, null);
+    }
+
+    /** Why this request can neither log in for development nor use such a login; null if it can. */
+    @Nullable
+    String refusal(Headers request) {
+        if (token != null) {
+            return null;
+        }
+        String cause = exposure != null ? exposure : remoteOrigin(request);
+        return cause == null
+                ? null
+                : "development logins are refused because " + cause
+                        + "; start the server with --dev-token and present that token, or log in with a provider";
+    }
+
+    private static @Nullable String remoteOrigin(Headers request) {
+        for (Header header : request) {
+            String name = header.headerName().lowerCase();
+            if (FORWARDING_HEADER.matcher(name).matches()) {
+                return "the request came through a proxy (it has a forwarding header)";
+            }
+            if (name.equals("origin")
+                    && !LOCAL_ORIGIN
+                            .matcher(header.get().toLowerCase(Locale.ROOT))
+                            .matches()) {
+                return "the request came from a web page of another host";
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Identifies the configuration, so that its logins end when it changes.
+     *
+     * @param secret keeps those who see the fingerprint from guessing the token
+     */
+    String fingerprint(byte[] secret) {
+        if (token == null) {
+            return exposure == null ? ANY_TOKEN : "disabled";
+        }
+        MessageDigest digest = Sha256.digest();
+        digest.update(secret);
+        return Base64.getEncoder().encodeToString(digest.digest(utf8(token)));
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

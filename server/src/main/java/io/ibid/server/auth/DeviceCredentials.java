@@ -1,0 +1,184 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+
+import io.helidon.http.Headers;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.Logins;
+import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Principal;
+import io.ibid.server.routing.Role;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Issues, verifies and revokes the credentials of one database's devices: a token for this server, and a certificate for other peers. A peer
+ * that accepts WebSockets but is no server issues only tokens, and they do not open its HTTP API. Thread-safe.
+ */
+public final class DeviceCredentials {
+    private static final Logger log = LoggerFactory.getLogger(DeviceCredentials.class);
+
+    /** The local state's entry with the fingerprint under which development certificates were issued; absent if none is in use. */
+    private static final String NAMESPACE = "logins";
+
+    private static final String DEVELOPMENT_ENTRY = "development";
+
+    private final OpenDatabase database;
+    private final IdentityProviders providers;
+    private final InstantSource clock;
+    private final DeviceTokens tokens;
+    private final String developmentFingerprint;
+    /** Null unless the database is a server. */
+    private final @Nullable CertificateAuthority authority;
+
+    /** Also tells the database's peer port whether to require credentials, and ends the development logins of another configuration. */
+    public DeviceCredentials(OpenDatabase database, IdentityProviders providers, InstantSource clock) {
+        this.database = database;
+        this.providers = providers;
+        this.clock = clock;
+        this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
+        this.developmentFingerprint = providers
+                .development()
+                .fingerprint(database.deviceKeys().getPrivate().getEncoded());
+        this.authority = database.options().server()
+                ? CertificateAuthority.open(database.directory(), database.databaseId())
+                : null;
+        if (authority != null) {
+            database.sync().actAsServer(authority, providers.requiresCredentials());
+            revokeOutdatedDevelopmentLogins();
+        }
+    }
+
+    /** Other peers cannot know our configuration, so only a revocation ends a development certificate. */
+    private void revokeOutdatedDevelopmentLogins() {
+        Value issuedUnder = database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY);
+        if (issuedUnder != null && !issuedUnder.equals(Value.of(developmentFingerprint))) {
+            String reason = "the configuration of development logins has changed";
+            revoke("userID = '" + DevelopmentLogins.USER_ID + "'", Value.Struct.EMPTY, reason);
+            database.localState().remove(NAMESPACE, DEVELOPMENT_ENTRY);
+            log.info("revoked the development logins of database {}: {}", database.databaseId(), reason);
+        }
+    }
+
+    /** Asks the provider, and returns the response to the login. */
+    Value.Struct logIn(PeerKey device, String provider, String token, Headers request) throws LoginException {
+        // Taken first, so that a revocation that is created while the provider decides covers this login.
+        long issuedAtMs = clock.millis();
+        Identity identity = providers.authenticate(provider, database.databaseId(), token, request);
+        long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
+        Instant tokenIssuedAt = identity.tokenIssuedAt();
+        long authenticatedAtMs =
+                tokenIssuedAt == null ? issuedAtMs : Math.clamp(tokenIssuedAt.toEpochMilli(), 1, issuedAtMs);
+        if (isRevoked(identity.grant(authenticatedAtMs, expiresAtMs))) {
+            throw LoginException.rejected(
+                    "the user's logins were revoked after this token was issued; get a new token");
+        }
+        Grant grant = identity.grant(issuedAtMs, expiresAtMs);
+        boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
+        Value.Struct.Builder response = Value.Struct.builder()
+                .put("caCertificates", Value.Array.EMPTY)
+                .put("userID", Value.of(grant.userId()))
+                .put("expirationSeconds", Value.of(identity.lifetime().toSeconds()))
+                .put("permissions", grant.permissions().toValue())
+                .put("clientInfo", identity.clientInfo())
+                .put("requiresCredentials", Value.of(providers.requiresCredentials()));
+        if (authority != null) {
+            try {
+                authority.issue(device, grant).addTo(response);
+            } catch (IbidException e) {
+                throw LoginException.unavailable(String.valueOf(e.getMessage()));
+            }
+            if (isDevelopment && database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY) == null) {
+                database.localState().put(NAMESPACE, DEVELOPMENT_ENTRY, Value.of(developmentFingerprint));
+            }
+        }
+        String jwt = tokens.sign(new Token(device.toString(), grant, isDevelopment ? developmentFingerprint : null));
+        return response.put("jwt", Value.of(jwt)).build();
+    }
+
+    /** Verifies the credential in the HELLO of one WebSocket. */
+    public interface HelloVerifier {
+        /** @throws IbidException with the reason for the device */
+        Grant verify(PeerKey device, byte[] credential);
+    }
+
+    /** @param upgrade the headers of the request that opened the WebSocket */
+    public HelloVerifier verifierFor(Headers upgrade) {
+        String developmentRefusal = providers.development().refusal(upgrade);
+        return (device, credential) -> {
+            Token token = tokens.verify(new String(credential, StandardCharsets.US_ASCII));
+            if (token == null || !token.peerKey().equals(device.toString())) {
+                throw new IbidException(
+                        ErrorCode.AUTHENTICATION_FAILED,
+                        "the login is missing, or belongs to another device or database");
+            }
+            String refusal =
+                    token.development() != null && developmentRefusal != null ? developmentRefusal : whyEnded(token);
+            if (refusal != null) {
+                throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, refusal);
+            }
+            return token.grant();
+        };
+    }
+
+    /** The principal of a device token on the HTTP API, which is never an administrator; null for any other credential. */
+    public @Nullable Principal principal(String credential) {
+        Token token = authority == null ? null : tokens.verifyCached(credential);
+        if (token == null) {
+            return null;
+        }
+        String refusal = DevelopmentLogins.ANY_TOKEN.equals(token.development())
+                ? "a development login opens the HTTP API only if the server has a --dev-token; use an API key"
+                : whyEnded(token);
+        if (refusal != null) {
+            throw Failure.unauthorized(refusal).refusal();
+        }
+        Grant grant = token.grant();
+        return new Principal("user:" + grant.userId(), Role.WRITE, grant.permissions(), () -> whyEnded(token) == null);
+    }
+
+    private @Nullable String whyEnded(Token token) {
+        if (LOGIN_LIFE_MS.observe(token.grant().isExpiredAt(clock.millis()))) {
+            return "the login has expired";
+        }
+        if (token.development() != null && !token.development().equals(developmentFingerprint)) {
+            return "the development login is from before a change of the server's configuration or version; log in again";
+        }
+        return isRevoked(token.grant()) ? "the login was revoked" : null;
+    }
+
+    private boolean isRevoked(Grant grant) {
+        return database.revocations().find(grant) != null;
+    }
+
+    /**
+     * Revokes the present logins that match a filter, and returns once the revocation is durable.
+     *
+     * @throws IbidException {@code validation/invalid} for an invalid filter
+     */
+    public Revocation revoke(String filter, Value.Struct args, String reason) {
+        if (authority == null) {
+            throw new IbidException(ErrorCode.SDK_UNSUPPORTED, "only a server can revoke logins, and this is a peer");
+        }
+        Revocation revocation = Revocation.create(filter, args, reason, clock.millis(), authority::sign);
+        database.revoke(revocation);
+        return revocation;
+    }
+
+    public List<Revocation> revocations() {
+        return database.revocations().list();
+    }
+}

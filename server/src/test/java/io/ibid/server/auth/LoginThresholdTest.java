@@ -1,0 +1,126 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.LoginThreshold.LOGIN_USED_CHALLENGES;
+import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_CACHE_MS;
+import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
+import static io.ibid.core.threshold.LoginThreshold.OIDC_KEYS_MAX_AGE_MS;
+import static io.ibid.core.threshold.LoginThreshold.PROVIDER_REQUESTS;
+import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import java.security.interfaces.ECPublicKey;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Crosses every threshold of the server's side of a login. */
+@Timeout(120)
+final class LoginThresholdTest {
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning production = Tuning.production().recordingTo(coverage);
+
+    @Test
+    void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        slowAndLongResponsesAreCutOff();
+        furtherRequestsWaitForASlot();
+        keysOutliveAnOutageForAWhile();
+        usedChallengesAndVerifiedTokensAreBounded();
+        assertThat(coverage.gaps(LoginThreshold.values())).isEmpty();
+    }
+
+    private void slowAndLongResponsesAreCutOff() throws Exception {
+        try (Tuning.Scope scope = production.with(PROVIDER_REQUESTS, 1).install();
+                FakeProvider service = new FakeProvider()) {
+            service.script = request -> {
+                Thread.sleep(Duration.ofMinutes(5));
+                return FakeProvider.accept("ann", "north");
+            };
+            assertThatThrownBy(() -> service.webhook(Duration.ofMillis(50)).authenticate("demo", "t"))
+                    .hasMessageContaining("did not respond within 50 ms; try again");
+
+            WebhookProvider webhook = service.webhook(FakeProvider.TIMEOUT);
+            service.replies(200, " ".repeat(300_000));
+            assertThatThrownBy(() -> webhook.authenticate("demo", "t")).hasMessageContaining("more than 262144 bytes");
+            service.script = request -> FakeProvider.accept("ann", "north");
+            assertThat(webhook.authenticate("demo", "t").userId()).isEqualTo("ann");
+        }
+    }
+
+    private void furtherRequestsWaitForASlot() throws Exception {
+        try (Tuning.Scope scope = production.with(PROVIDER_REQUESTS, 1).install();
+                FakeProvider service = new FakeProvider();
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            Semaphore arrived = new Semaphore(0);
+            Semaphore released = new Semaphore(0);
+            service.script = request -> {
+                arrived.release();
+                released.acquire();
+                return FakeProvider.accept("ann", "north");
+            };
+            WebhookProvider webhook = service.webhook(FakeProvider.TIMEOUT);
+            Future<Identity> first = threads.submit(() -> webhook.authenticate("demo", "t"));
+            arrived.acquire();
+            Future<Identity> second = threads.submit(() -> webhook.authenticate("demo", "t"));
+            while (!coverage.gaps(PROVIDER_REQUESTS).isEmpty()) {
+                Thread.sleep(5);
+            }
+            assertThat(service.requests).hasSize(1);
+            released.release(2);
+            assertThat(second.get()).isEqualTo(first.get());
+        }
+    }
+
+    private void keysOutliveAnOutageForAWhile() throws Exception {
+        Tuning stale = production.with(OIDC_KEYS_CACHE_MS, 0).with(OIDC_KEYS_FETCH_INTERVAL_MS, 0);
+        try (FakeIssuer issuer = new FakeIssuer()) {
+            OidcProvider provider = issuer.provider();
+            String token = issuer.token();
+            try (Tuning.Scope scope = production.install()) {
+                provider.authenticate("demo", token);
+                provider.authenticate("demo", token);
+            }
+            issuer.goDown();
+            try (Tuning.Scope scope = stale.install()) {
+                assertThat(provider.authenticate("demo", token).userId()).isEqualTo("ann");
+            }
+            try (Tuning.Scope scope = stale.with(OIDC_KEYS_MAX_AGE_MS, 0)
+                    .with(OIDC_KEYS_FETCH_INTERVAL_MS, 200)
+                    .install()) {
+                while (!coverage.gaps(OIDC_KEYS_FETCH_INTERVAL_MS, OIDC_KEYS_MAX_AGE_MS)
+                        .isEmpty()) {
+                    assertThatThrownBy(() -> provider.authenticate("demo", token))
+                            .hasMessageContaining("HTTP status 502");
+                }
+            }
+        }
+    }
+
+    private void usedChallengesAndVerifiedTokensAreBounded() throws Exception {
+        try (Tuning.Scope scope = production
+                .with(LOGIN_USED_CHALLENGES, 1)
+                .with(VERIFIED_TOKENS_BYTES, 1_000)
+                .install()) {
+            TestDevice device = new TestDevice();
+            Challenges challenges = new Challenges((ECPublicKey) device.keys.getPublic(), InstantSource.system());
+            DeviceTokens tokens = new DeviceTokens("demo", device.keys);
+            for (int i = 0; i < 4; i++) {
+                String challenge = challenges.issue();
+                challenges.redeem(challenge, device.sign(challenge), device.peerKey);
+                assertThatThrownBy(() -> challenges.redeem(challenge, device.sign(challenge), device.peerKey))
+                        .hasMessageContaining("already used");
+                DeviceTokens.Token token = new DeviceTokens.Token("device " + i, Grant.UNRESTRICTED, null);
+                assertThat(tokens.verifyCached(tokens.sign(token))).isEqualTo(token);
+            }
+        }
+    }
+}
