@@ -1,5 +1,8 @@
 package io.ibid.simulation;
 
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.store.record.StoreId;
 import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.AttachmentLab.bytes;
@@ -76,6 +79,26 @@ class GrantTest {
                 .filteredOn(ReconStep.Open.class::isInstance)
                 .extracting(open -> ((ReconStep.Open) open).fingerprint().count())
                 .containsExactly(1L);
+    }
+
+    @Test
+    void a_restricted_peer_cannot_take_the_store_id_of_another() {
+        SimulatedPeer victim = shops.device(Shops.of("a"), server);
+        lab.run(1_000);
+        StoreId taken = Lab.process(victim).database().store().storeId();
+        SimulatedPeer thief = shops.device(Shops.of("b"));
+        Lab.process(thief).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                return message instanceof Message.Hello h
+                        ? new Message.Hello(h.protocol(), h.databaseId(), h.peerKey(), taken, false, h.head(), h.hlc(), h.nonce(), h.capabilities(), h.frameBytesMax(), h.tombstoneTtlHours(), h.credential())
+                        : message;
+            }
+        });
+        Lab.process(thief).database().sync().connect(server.address());
+        lab.run(1_000);
+        assertThat(shops.wasSent(thief, "belongs to another peer")).isTrue();
+        assertThat(Lab.process(server).database().sync().peers().find(thief.peerKey())).isNull();
     }
 
     @Test

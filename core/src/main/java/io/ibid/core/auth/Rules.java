@@ -136,10 +136,7 @@ public final class Rules {
         return everything || byCollection.containsKey(collection);
     }
 
-    /** The collections that have rules. */
-    public Set<String> collections() {
-        return Collections.unmodifiableSet(byCollection.keySet());
-    }
+    
 
     /** Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger hash. */
     public long tag(String collection) {

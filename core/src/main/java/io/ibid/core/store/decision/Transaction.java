@@ -331,9 +331,22 @@ public final class Transaction implements Target {
         Delta kept = pending.stub().keptDocument();
         if (kept != null) {
             document.merge(kept, Arrivals.PENDING, image.ablation());
+ markRevivedReferences(pending, kept);
         }
         return document.edit(event(pending, document.vv()), pending.before(), image.ablation())
                 .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
+    }
+
+    /** An eviction drops the marks of a document's references, so those that its stub brings back may never have been confirmed. */
+    private void markRevivedReferences(Pending pending, Delta kept) {
+        Document copy = new Document();
+        copy.merge(kept, 1, image.ablation());
+        Set<AttachmentId> before = References.of(pending.base);
+        for (AttachmentId id : References.of(Record.of(pending.key, copy, image.ablation()))) {
+            if (!before.contains(id)) {
+                sidePuts.add(ReferenceTrust.mark(id, pending.key));
+            }
+        }
     }
 
     /** The dot under which this transaction writes the document. */
