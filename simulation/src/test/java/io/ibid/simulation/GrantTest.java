@@ -1,8 +1,5 @@
 package io.ibid.simulation;
 
-import io.ibid.core.sync.shared.SessionContext;
-import io.ibid.core.sync.session.Interceptor;
-import io.ibid.core.store.record.StoreId;
 import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.AttachmentLab.bytes;
@@ -19,6 +16,9 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
@@ -91,14 +91,27 @@ class GrantTest {
             @Override
             public Message outbound(SessionContext session, Message message) {
                 return message instanceof Message.Hello h
-                        ? new Message.Hello(h.protocol(), h.databaseId(), h.peerKey(), taken, false, h.head(), h.hlc(), h.nonce(), h.capabilities(), h.frameBytesMax(), h.tombstoneTtlHours(), h.credential())
+                        ? new Message.Hello(
+                                h.protocol(),
+                                h.databaseId(),
+                                h.peerKey(),
+                                taken,
+                                false,
+                                h.head(),
+                                h.hlc(),
+                                h.nonce(),
+                                h.capabilities(),
+                                h.frameBytesMax(),
+                                h.tombstoneTtlHours(),
+                                h.credential())
                         : message;
             }
         });
         Lab.process(thief).database().sync().connect(server.address());
         lab.run(1_000);
         assertThat(shops.wasSent(thief, "belongs to another peer")).isTrue();
-        assertThat(Lab.process(server).database().sync().peers().find(thief.peerKey())).isNull();
+        assertThat(Lab.process(server).database().sync().peers().find(thief.peerKey()))
+                .isNull();
     }
 
     @Test

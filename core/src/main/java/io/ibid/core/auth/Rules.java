@@ -9,9 +9,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -135,8 +133,6 @@ public final class Rules {
     public boolean coversSome(String collection) {
         return everything || byCollection.containsKey(collection);
     }
-
-    
 
     /** Identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if none, otherwise a larger hash. */
     public long tag(String collection) {

@@ -331,7 +331,7 @@ public final class Transaction implements Target {
         Delta kept = pending.stub().keptDocument();
         if (kept != null) {
             document.merge(kept, Arrivals.PENDING, image.ablation());
- markRevivedReferences(pending, kept);
+            markRevivedReferences(pending, kept);
         }
         return document.edit(event(pending, document.vv()), pending.before(), image.ablation())
                 .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
