@@ -9,7 +9,6 @@ import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.TrustedCertificates;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +16,8 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code peer} that say how it logs in at its servers, and how it recognizes them. */
 final class DeviceLoginOptions {
+    private static final String DEFAULT_DEV_TOKEN = "development";
+
     @Option(
             names = "--login",
             paramLabel = "PROVIDER:TOKEN",
@@ -29,9 +30,10 @@ final class DeviceLoginOptions {
     @Option(
             names = "--dev-token",
             paramLabel = "T",
+            defaultValue = DEFAULT_DEV_TOKEN,
             description = "Development token for logging in to the --connect servers. Default: development.")
     @Secret
-    private @Nullable String devToken;
+    private String devToken = DEFAULT_DEV_TOKEN;
 
     @Option(
             names = "--ca",
@@ -46,11 +48,10 @@ final class DeviceLoginOptions {
         if (servers.isEmpty() && (login != null || ca != null)) {
             throw CommandFailure.usage((login != null ? "--login" : "--ca") + " can only be used with --connect URL");
         }
-        if (login != null && devToken != null) {
+        if (login != null && !devToken.equals(DEFAULT_DEV_TOKEN)) {
             throw CommandFailure.usage("--login cannot be combined with --dev-token");
         }
-        String text =
-                login != null ? login : Logins.DEVELOPMENT + ":" + Objects.requireNonNullElse(devToken, "development");
+        String text = login != null ? login : Logins.DEVELOPMENT + ":" + devToken;
         int colon = text.indexOf(':');
         if (colon <= 0) {
             throw CommandFailure.usage("--login needs a provider's name, a colon and a token: PROVIDER:TOKEN");

@@ -1,7 +1,10 @@
 package io.ibid.cli;
 
+import io.ibid.cli.terminal.Console;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.PeerAddress;
 import io.ibid.server.ServerOptions;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -53,10 +56,29 @@ final class ServeCommand implements Callable<Integer> {
         logins.configure(server, options.databaseId());
         Address peerAddress = Address.of("--peer", peer);
         DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
+        if (database.sharedKey() == null && server.providers().isEmpty()) {
+            checkOpenPeerPort(peerAddress, server.developmentToken() != null);
+        }
         try (ServingProcess process = service.start(database, spec.commandLine())) {
             process.http(server);
             process.sync(List.of(peerAddress.toString()), List.of());
             return process.serve();
+        }
+    }
+
+    /** Without a provider and a shared key, the peer port asks peers on this machine for no credential. */
+    private void checkOpenPeerPort(Address address, boolean hasDevelopmentToken) {
+        if (hasDevelopmentToken) {
+            Console.warning(
+                    spec.commandLine().getErr(),
+                    "--dev-token does not guard the --peer port: any process on this machine can sync there with every"
+                            + " right. A provider (--auth-webhook, --oidc-issuer) or --shared-key closes it.");
+            return;
+        }
+        try {
+            PeerAddress.parse(address.toString()).resolveLoopback();
+        } catch (UnknownHostException reportedWhenListening) {
+            // Opening the port fails next, and names the host.
         }
     }
 }

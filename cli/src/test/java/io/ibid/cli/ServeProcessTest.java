@@ -132,6 +132,32 @@ class ServeProcessTest {
     }
 
     @Test
+    void login_options_that_cannot_work_are_refused_without_quoting_the_token() {
+        StringWriter out = new StringWriter();
+        String url = "https://127.0.0.1:1";
+        assertThat(run(out, "peer", "--data", data(), "--login", "shops:hunter2"))
+                .isEqualTo(2);
+        assertThat(run(out, "peer", "--data", data(), "--connect", url, "--login", "hunter2"))
+                .isEqualTo(2);
+        assertThat(run(out, "peer", "--data", data(), "--connect", url, "--login", "a:hunter2", "--dev-token", "t"))
+                .isEqualTo(2);
+        assertThat(run(out, "peer", "--data", data(), "--connect", url, "--ca", "no-such-file"))
+                .isEqualTo(2);
+        assertThat(out.toString())
+                .contains("only be used with --connect URL", "PROVIDER:TOKEN", "cannot be combined", "no such file")
+                .doesNotContain("hunter2");
+        assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void a_server_without_credentials_keeps_its_peer_port_on_loopback() {
+        StringWriter out = new StringWriter();
+        assertThat(run(out, "serve", "--data", data(), "--http", "127.0.0.1:0", "--peer", "0.0.0.0:0"))
+                .isEqualTo(1);
+        assertThat(out.toString()).contains("not a loopback address");
+    }
+
+    @Test
     void a_bad_option_is_refused_before_the_folder_is_created() {
         StringWriter out = new StringWriter();
         assertThat(run(out, "serve", "--data", data(), "--config", "x")).isEqualTo(2);
