@@ -62,6 +62,11 @@ final class PeerCommand implements Callable<Integer> {
     private List<SubscriptionQuery> subscribe = List.of();
 
     @Option(
+            names = "--fetch-attachments",
+            description = "Fetch the content of every attachment that a document refers to, as a server does.")
+    private boolean fetchAttachments;
+
+    @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
             description = "Address to serve the HTTP API on; port 0 picks a free port. Default: no HTTP.")
@@ -117,6 +122,9 @@ final class PeerCommand implements Callable<Integer> {
         try (ServingProcess process = service.start(database, spec.commandLine())) {
             process.configureSync(login);
             subscribe.forEach(process::subscribe);
+            if (fetchAttachments) {
+                process.fetchAttachments();
+            }
             if (httpAddress != null) {
                 process.http(options.http(httpAddress));
             }

@@ -123,6 +123,11 @@ final class ServingProcess implements AutoCloseable {
         options.accept(database.sync());
     }
 
+    /** Fetches the attachments of all documents, as a server does. */
+    void fetchAttachments() {
+        database.attachments().fetchAutomatically();
+    }
+
     /** Listens for peers and dials peers. */
     void sync(List<String> listen, List<String> connect) {
         database.sync().start(listen, connect);

@@ -32,6 +32,9 @@ final class AttachmentLab {
     /** Bytes of pieces of chunks by "from>to". */
     final SortedMap<String, Long> flowed = new TreeMap<>();
 
+    /** "from>to" for each frame about attachments. */
+    final List<String> frames = new ArrayList<>();
+
     private final List<HostilePeer> liars = new ArrayList<>();
 
     /** Spoils what it sends. */
@@ -44,6 +47,9 @@ final class AttachmentLab {
     AttachmentLab(Lab lab) {
         this.lab = lab;
         lab.network.tap((from, to, frame) -> {
+            if (frame[0] == CHANNEL) {
+                frames.add(from + ">" + to);
+            }
             if (frame[0] == CHANNEL && frame[2] == DATA) {
                 flowed.merge(from + ">" + to, (long) frame.length, Long::sum);
                 if (liars.contains(new HostilePeer(from))) {
@@ -109,7 +115,10 @@ final class AttachmentLab {
     }
 
     void refer(SimulatedPeer peer, String collection, String id, Content content) {
-        Value.Struct token = AttachmentToken.of(content.id(), content.length(), Value.Struct.EMPTY);
+        refer(peer, collection, id, AttachmentToken.of(content.id(), content.length(), Value.Struct.EMPTY));
+    }
+
+    void refer(SimulatedPeer peer, String collection, String id, Value.Struct token) {
         lab.write(
                 peer,
                 tx -> tx.insert(

@@ -173,6 +173,20 @@ class ChannelThresholdTest {
         runUntilFetched(scene, fetchAll(scene, fetcher, List.of(logo)));
     }
 
+    @Test
+    void a_server_fetches_attachments_by_itself() {
+        AutoFetchTest tests = new AutoFetchTest();
+        try (Tuning.Scope scope = install(Tuning.production())) {
+            tests.missing_contents_are_asked_for_less_and_less_often();
+        }
+        try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_QUEUED_IDS, 2)) {
+            tests.missing_contents_do_not_delay_the_others();
+        }
+        try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
+            tests.a_slow_link_delivers_everything();
+        }
+    }
+
     // ---- limits of attachments
 
     @Test

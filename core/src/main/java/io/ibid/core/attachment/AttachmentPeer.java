@@ -57,6 +57,10 @@ final class AttachmentPeer implements SideChannel.Handler {
         send(want);
     }
 
+    boolean wasAskedFor(AttachmentId id) {
+        return wanted.contains(id);
+    }
+
     /** Withdraws a WANT. A remote peer that got none must not learn the id. */
     void drop(AttachmentId id) {
         if (wanted.remove(id)) {

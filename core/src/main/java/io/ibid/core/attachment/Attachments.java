@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.store.Commit;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
@@ -73,6 +74,17 @@ public final class Attachments implements SideChannel {
         collector.resume();
     }
 
+    /**
+     * From now on, fetches every content that a document refers to. To be called at most once.
+     *
+     * @return the listener that must be given every later commit
+     */
+    public Consumer<Commit> fetchAutomatically() {
+        AutoFetch autoFetch = new AutoFetch(inventory, fetches, pins, collector);
+        fetches.reportTo(autoFetch);
+        return autoFetch::onCommit;
+    }
+
     /** Any thread. A content that is to be taken in. */
     public Upload upload() {
         return new Upload(env.blobs());
@@ -122,6 +134,7 @@ public final class Attachments implements SideChannel {
             return;
         }
         pins.add(id);
+        collector.restartGrace(id);
         Content known = inventory.content(id);
         if (known != null) {
             done.accept(new Added.Kept(known));

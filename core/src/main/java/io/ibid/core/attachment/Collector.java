@@ -135,6 +135,11 @@ final class Collector {
         }
     }
 
+    /** The content was added again, so a document gets the whole grace period to refer to it. */
+    void restartGrace(AttachmentId id) {
+        unneededSinceMs.remove(id);
+    }
+
     private boolean isHeld(AttachmentId id) {
         return pins.holds(id) || fetches.isRunning(id) || leaving.containsKey(id);
     }

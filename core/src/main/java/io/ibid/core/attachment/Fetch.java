@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import java.util.Set;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -20,6 +21,9 @@ import org.slf4j.Logger;
  * no document refers to it any more. Loop only.
  */
 final class Fetch {
+    /** The length of a listener that has no token, and takes the content at any length. */
+    static final long ANY_LENGTH = -1;
+
     private static final Logger LOG = Logs.of(Fetch.class);
 
     final AttachmentId id;
@@ -39,6 +43,10 @@ final class Fetch {
     private long savedMs;
     int ttl;
 
+    /** The remote peers that are asked for the content; null for all. */
+    @Nullable
+    Set<AttachmentPeer> audience;
+
     Fetch(Fetches all, AttachmentId id, int ttl) {
         this.all = all;
         this.id = id;
@@ -52,12 +60,24 @@ final class Fetch {
 
     void add(FetchListener listener, long length) {
         Landing open = landing;
-        if (open != null && open.shape.length() != length) {
+        if (open != null && contradicts(length, open.shape.length())) {
             listener.failed(wrongLength(id, length, open.shape.length()));
             return;
         }
         lengthByListener.put(listener, length);
-        ttl = BlobCodec.TTL_MAX;
+    }
+
+    private static boolean contradicts(long told, long real) {
+        return told != ANY_LENGTH && told != real;
+    }
+
+    boolean asks(AttachmentPeer peer) {
+        return audience == null || audience.contains(peer);
+    }
+
+    /** Whether some remote peer offers chunks, or all of them have arrived. */
+    boolean isOffered() {
+        return completes || sources.offerAnything();
     }
 
     void remove(FetchListener listener) {
@@ -110,7 +130,7 @@ final class Fetch {
         }
         for (FetchListener listener : List.copyOf(lengthByListener.keySet())) {
             long told = lengthByListener.getOrDefault(listener, 0L);
-            if (told != have.length()) {
+            if (contradicts(told, have.length())) {
                 lengthByListener.remove(listener);
                 listener.failed(wrongLength(id, told, have.length()));
             }

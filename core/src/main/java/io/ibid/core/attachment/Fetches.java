@@ -1,5 +1,7 @@
 package io.ibid.core.attachment;
 
+import java.util.Collections;
+import java.util.Set;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
@@ -42,6 +44,7 @@ final class Fetches {
     private final SortedMap<AttachmentId, Fetch> byId = new TreeMap<>();
     private final List<AttachmentPeer> peers = new ArrayList<>();
     private final SortedSet<AttachmentId> grown = new TreeSet<>();
+    private @Nullable AutoFetch autoFetch;
     private int inFlight;
     private boolean assigns;
     private boolean assignsAgain;
@@ -65,22 +68,38 @@ final class Fetches {
         return inventory.env.clock().monotonicMs();
     }
 
+    /** Reports remote peers and their responses to it from now on. */
+    void reportTo(AutoFetch observer) {
+        autoFetch = observer;
+        peers.forEach(observer::connected);
+    }
+
     // ---- remote peers
+
+    List<AttachmentPeer> peers() {
+        return Collections.unmodifiableList(peers);
+    }
 
     AttachmentPeer connected(ChannelLink link) {
         AttachmentPeer peer = new AttachmentPeer(link, this, inventory);
         peers.add(peer);
+        if (autoFetch != null) {
+            autoFetch.connected(peer);
+        }
         byId.values().forEach(fetch -> want(peer, fetch));
         return peer;
     }
 
     void disconnected(AttachmentPeer peer) {
         peers.remove(peer);
+        if (autoFetch != null) {
+            autoFetch.disconnected(peer);
+        }
         List.copyOf(byId.values()).forEach(fetch -> fetch.left(peer));
     }
 
     private void want(AttachmentPeer peer, Fetch fetch) {
-        BlobMessage.Want want = sharing.want(peer.link(), fetch.id, fetch.ttl);
+        BlobMessage.Want want = fetch.asks(peer) ? sharing.want(peer.link(), fetch.id, fetch.ttl) : null;
         if (want != null) {
             peer.want(want);
         }
@@ -119,26 +138,43 @@ final class Fetches {
     // ---- fetches
 
     void fetch(AttachmentId id, long length, FetchListener listener) {
-        start(id, BlobCodec.TTL_MAX).add(listener, length);
+        start(id, BlobCodec.TTL_MAX, null).add(listener, length);
     }
 
-    private Fetch start(AttachmentId id, int ttl) {
+    /** Asks only these remote peers, unless somebody else wants the content too. The caller may add to them. */
+    void fetchFrom(Set<AttachmentPeer> audience, int ttl, AttachmentId id, FetchListener listener) {
+        start(id, ttl, audience).add(listener, Fetch.ANY_LENGTH);
+    }
+
+    private Fetch start(AttachmentId id, int ttl, @Nullable Set<AttachmentPeer> audience) {
         Fetch running = byId.get(id);
         if (running != null) {
             running.ttl = Math.max(running.ttl, ttl);
+            askAll(running);
             return running;
         }
         Fetch fetch = new Fetch(this, id, ttl);
+        fetch.audience = audience;
         byId.put(id, fetch);
         peers.forEach(peer -> want(peer, fetch));
         keepTicking();
         return fetch;
     }
 
+    private void askAll(Fetch fetch) {
+        if (fetch.audience != null) {
+            fetch.audience = null;
+            peers.forEach(peer -> want(peer, fetch));
+        }
+    }
+
     /** A remote peer wants what is not here: looks for it, since a document here refers to it. */
     void relay(AttachmentId id, int ttl) {
-        if (!byId.containsKey(id) && !ChannelThreshold.ATTACHMENT_RELAYED_FETCHES.isReachedBy(byId.size())) {
-            start(id, ttl);
+        Fetch running = byId.get(id);
+        if (running != null) {
+            askAll(running);
+        } else if (!ChannelThreshold.ATTACHMENT_RELAYED_FETCHES.isReachedBy(byId.size())) {
+            start(id, ttl, null);
         }
     }
 
@@ -148,6 +184,11 @@ final class Fetches {
             fetch.remove(listener);
             endUnlessWanted(fetch);
         }
+    }
+
+    boolean isOffered(AttachmentId id) {
+        Fetch fetch = byId.get(id);
+        return fetch != null && fetch.isOffered();
     }
 
     boolean isRunning(AttachmentId id) {
@@ -175,7 +216,12 @@ final class Fetches {
         Fetch fetch = byId.get(message.id());
         if (fetch != null) {
             switch (message) {
-                case BlobMessage.None none -> fetch.on(peer, none);
+                case BlobMessage.None none -> {
+                    fetch.on(peer, none);
+                    if (autoFetch != null) {
+                        autoFetch.onNone(peer, none.id());
+                    }
+                }
                 case BlobMessage.Have have -> {
                     if (peer.link().usesLogins()) {
                         sharing.askToVouch(List.of(peer), have.id());
@@ -332,6 +378,10 @@ final class Fetches {
 
     /** The database closes. */
     void close(IbidException cause) {
+        if (autoFetch != null) {
+            autoFetch.close();
+            autoFetch = null;
+        }
         for (Fetch fetch : List.copyOf(byId.values())) {
             List<FetchListener> told = fetch.listeners();
             byId.remove(fetch.id);

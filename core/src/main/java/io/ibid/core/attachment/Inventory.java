@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import java.util.List;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.store.image.BlobTable;
@@ -40,6 +41,13 @@ final class Inventory {
     boolean isReferenced(AttachmentId id) {
         try (Published now = published.get()) {
             return now.isReferenced(id);
+        }
+    }
+
+    /** Any thread. See {@link Published#referenced}. */
+    List<AttachmentId> referenced(@Nullable AttachmentId after, int max) {
+        try (Published now = published.get()) {
+            return now.referenced(after, max);
         }
     }
 

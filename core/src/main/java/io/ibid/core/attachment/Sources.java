@@ -35,6 +35,10 @@ final class Sources {
         taken = (BitSet) chunks.clone();
     }
 
+    boolean offerAnything() {
+        return byPeer.values().stream().anyMatch(Source::offersAnything);
+    }
+
     boolean isLiar(AttachmentPeer peer) {
         return liars.contains(peer.name());
     }

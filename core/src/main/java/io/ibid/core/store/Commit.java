@@ -1,5 +1,7 @@
 package io.ibid.core.store;
 
+import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -32,6 +34,7 @@ public final class Commit implements AutoCloseable {
     private final SortedSet<String> collections;
     private final boolean evicts;
     private final List<DocumentKey> echoes;
+    private final List<AttachmentId> newReferences;
 
     Commit(
             long id,
@@ -42,7 +45,8 @@ public final class Commit implements AutoCloseable {
             @Nullable List<Touch> touched,
             SortedSet<String> collections,
             boolean evicts,
-            List<DocumentKey> echoes) {
+            List<DocumentKey> echoes,
+            List<AttachmentId> newReferences) {
         this.id = id;
         this.hlc = hlc;
         this.origin = origin;
@@ -52,6 +56,7 @@ public final class Commit implements AutoCloseable {
         this.collections = collections;
         this.evicts = evicts;
         this.echoes = echoes;
+        this.newReferences = newReferences;
     }
 
     public long id() {
@@ -142,6 +147,11 @@ public final class Commit implements AutoCloseable {
     /** Of a unit: the documents of which this store knew more than the supplier, at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}. */
     public List<DocumentKey> echoes() {
         return echoes;
+    }
+
+    /** The attachments that documents have begun to refer to. A list that reaches {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete. */
+    public List<AttachmentId> newReferences() {
+        return newReferences;
     }
 
     @Override

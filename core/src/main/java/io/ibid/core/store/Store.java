@@ -236,7 +236,8 @@ public final class Store implements AutoCloseable {
                 applied.touched(),
                 applied.collections(),
                 applied.evicts(),
-                applied.echoes());
+                applied.echoes(),
+                applied.newReferences());
     }
 
     /** Makes a commit visible to {@link #published}. In the order of commits, once its batch is durable. */

@@ -42,6 +42,16 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_HASHING_BATCH_CHUNKS(Range.tunable(8, 1, 2)),
     /** Running fetches from which no further one starts on behalf of another peer. */
     ATTACHMENT_RELAYED_FETCHES(Range.limit(256)),
+    /** Attachments that are fetched automatically at once. */
+    AUTO_FETCH_RUNNING(Range.tunable(32, 1, 3)),
+    /** Newly referenced attachments that wait for an automatic fetch; more are found by a sweep of all references. */
+    AUTO_FETCH_QUEUED_IDS(Range.tunable(4_096, 1, 4)),
+    /** The time for which an automatic fetch waits for an offer before it gives its place to the next. */
+    AUTO_FETCH_OFFER_WAIT_MS(Range.limit(3_000)),
+    /** The time without a new chunk after which an automatic fetch gives its place to the next. */
+    AUTO_FETCH_STALL_MS(Range.limit(120_000)),
+    /** The longest pause before all peers are asked again for the attachments that are still missing. */
+    AUTO_FETCH_RETRY_MAX_MS(Range.limit(600_000)),
 
     // ---- serving attachments
 

@@ -159,6 +159,9 @@ public final class OpenDatabase implements AutoCloseable {
         database.store().register(new SystemInfo(database, directory.path(), sync::listening));
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
         loop.runSoon(database.indexing()::resume);
+        if (options.server()) {
+            attachments.fetchAutomatically();
+        }
     }
 
     /** The effects that the core asks for, implemented with real threads, files and sockets. */

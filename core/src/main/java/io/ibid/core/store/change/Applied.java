@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.Metadata;
@@ -24,4 +25,5 @@ public record Applied(
         @Nullable List<Touch> touched,
         SortedSet<String> collections,
         boolean evicts,
-        List<DocumentKey> echoes) {}
+        List<DocumentKey> echoes,
+        List<AttachmentId> newReferences) {}

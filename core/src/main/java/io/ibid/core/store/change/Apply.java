@@ -122,7 +122,8 @@ public final class Apply {
                 parts.isEmpty() && !isUnitForgotten ? touched : null,
                 tables.collections(),
                 evicts,
-                echoes);
+                echoes,
+                tables.newReferences());
     }
 
     private void reap(Change.Reap reap) {

@@ -1,5 +1,8 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.ArrayList;
+import java.util.List;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
@@ -46,6 +49,7 @@ final class TableWriter {
     private final TreeSet<String> collections = new TreeSet<>();
     private final TreeMap<Integer, long[]> countChanges = new TreeMap<>();
     private final TreeMap<Integer, Long> reaped = new TreeMap<>();
+    private final List<AttachmentId> newReferences = new ArrayList<>();
     private Metadata.Identity identity;
     private long evictions;
 
@@ -79,6 +83,10 @@ final class TableWriter {
 
     SortedSet<String> collections() {
         return collections;
+    }
+
+    List<AttachmentId> newReferences() {
+        return newReferences;
     }
 
     /** The collection's number, a new one if need be. */
@@ -121,6 +129,9 @@ final class TableWriter {
         Set<AttachmentId> now = References.of(after);
         if (!old.isEmpty() || !now.isEmpty()) {
             References.write(batch, collection, key.id(), old, now);
+            if (!ChannelThreshold.AUTO_FETCH_QUEUED_IDS.isReachedBy(newReferences.size())) {
+                now.stream().filter(id -> !old.contains(id)).forEach(newReferences::add);
+            }
             // An evicted document that comes back continues its retained copy.
             Set<AttachmentId> known = before == null ? References.of(new RetainedDocuments(base).get(key)) : old;
             ReferenceTrust.write(base, batch, key, known, now, trustsReferences);

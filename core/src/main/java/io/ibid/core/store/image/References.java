@@ -1,5 +1,7 @@
 package io.ibid.core.store.image;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
@@ -88,6 +90,20 @@ public final class References {
             }
         }
         return false;
+    }
+
+    /** Up to {@code max} of the contents that stored documents refer to, after one of them. Reads one row for each. */
+    public static List<AttachmentId> contents(Image image, @Nullable AttachmentId after, int max) {
+        byte[] table = Keys.attachments(Keys.REFERENCE);
+        byte[] from = after == null ? table : Keys.after(Keys.attachment(Keys.REFERENCE, after));
+        List<AttachmentId> ids = new ArrayList<>();
+        try (Cursor cursor = image.snapshot().scan(from, Keys.after(table), false)) {
+            while (ids.size() < max && cursor.next()) {
+                ids.add(BlobTable.idOf(cursor.key()));
+                cursor.seek(Keys.after(Keys.attachment(Keys.REFERENCE, ids.getLast())));
+            }
+        }
+        return ids;
     }
 
     /** Whether any document refers to the content. */

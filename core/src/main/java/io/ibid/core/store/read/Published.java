@@ -172,6 +172,11 @@ public final class Published implements AutoCloseable {
         return References.exist(image(), id);
     }
 
+    /** Up to {@code max} of the contents that documents refer to, in the order of their ids; {@code after} is null for the first ones. */
+    public List<AttachmentId> referenced(@Nullable AttachmentId after, int max) {
+        return References.contents(image(), after, max);
+    }
+
     /** Whether this document has a token of this content. */
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)

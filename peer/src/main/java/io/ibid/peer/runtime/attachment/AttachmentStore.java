@@ -220,6 +220,11 @@ public final class AttachmentStore {
         return task;
     }
 
+    /** From now on, fetches every content that a document refers to. To be called at most once; a server does it by itself. */
+    public void fetchAutomatically() {
+        loop.execute(() -> database.listen(database.attachments().fetchAutomatically()));
+    }
+
     /** The database closes: whoever waits is told. */
     public void close() {
         IbidException cause = closed.get();
