@@ -17,10 +17,12 @@ import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.LegacyHandler;
 import io.ibid.server.api.ObserveHandler;
+import io.ibid.server.api.PresenceHandler;
 import io.ibid.server.api.RemoteHandler;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.StatementPool;
 import io.ibid.server.api.StatementRequests;
+import io.ibid.server.api.StaticFiles;
 import io.ibid.server.audit.AuditHandler;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.FailureAudit;
@@ -40,6 +42,7 @@ import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
 import io.ibid.server.sync.SyncEndpoint;
 import io.ibid.server.tls.TlsChoice;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -105,6 +108,7 @@ final class Features {
         closeOnStop.accept(pool);
         StatementRequests statements = new StatementRequests(served, pool, audit);
         routes.add(Route.database(POST, "/api/v4|v5/store/execute", Role.READ, statements::execute));
+        routes.add(Route.database(POST, "/execute", Role.READ, statements::execute));
 
         ObserveHandler observers = new ObserveHandler(statements);
         closeOnStop.accept(observers);
@@ -126,8 +130,11 @@ final class Features {
                 .withErrors(RemoteHandler::sendError));
 
         AttachmentHandler attachments = new AttachmentHandler(served);
-        routes.add(Route.database(POST, "/api/v4|v5/attachments/upload", Role.WRITE, attachments::receive));
-        routes.add(Route.database(GET, "/api/v4|v5/attachments/{id}", Role.READ, attachments::send));
+        for (String prefix : List.of("/api/v4|v5", "")) {
+            routes.add(Route.database(POST, prefix + "/attachments/upload", Role.WRITE, attachments::receive));
+            routes.add(Route.database(GET, prefix + "/attachments/{id}", Role.READ, attachments::send));
+        }
+        routes.add(Route.database(GET, "/presence", Role.READ, PresenceHandler::send));
     }
 
     private void addSync() {
@@ -161,8 +168,14 @@ final class Features {
     /** The outermost filter comes first. */
     private void addFilters() {
         filters.add(metrics);
+        filters.addAll(options.traffic().beforeAuthentication());
         filters.add(drain);
         filters.add(new FailureAudit(audit));
         filters.add(new Authentication(verifiers));
+        filters.addAll(options.traffic().afterAuthentication());
+        Path staticContent = options.staticContent();
+        if (staticContent != null) {
+            filters.add(new StaticFiles(staticContent));
+        }
     }
 }

@@ -136,7 +136,8 @@ class AutoFetchTest {
         scene.photos.frames.clear();
 
         scene.lab.run(1_800_000);
-        assertThat(scene.photos.frames).hasSizeBetween(3, 40);
+        // Three rounds, in each of which the request runs out of hops.
+        assertThat(scene.photos.frames.size()).isBetween(3, 3 * 25);
     }
 
     @Test

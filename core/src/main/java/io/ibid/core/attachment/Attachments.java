@@ -1,6 +1,5 @@
 package io.ibid.core.attachment;
 
-import io.ibid.core.store.Commit;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
@@ -8,6 +7,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.BlobTable;

@@ -1,6 +1,5 @@
 package io.ibid.core.attachment;
 
-import java.util.List;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
 import io.ibid.core.store.image.BlobTable;
@@ -8,6 +7,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

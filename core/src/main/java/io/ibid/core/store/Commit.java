@@ -1,13 +1,13 @@
 package io.ibid.core.store;
 
-import io.ibid.core.threshold.ChannelThreshold;
-import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.Iterator;

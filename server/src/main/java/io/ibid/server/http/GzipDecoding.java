@@ -52,7 +52,8 @@ final class GzipDecoding implements ContentEncoding {
 
     @Override
     public ContentDecoder decoder() {
-        return compressed -> new BoundedStream(new Inflating(compressed), limits.payloadBytes(), limits::bodyTooLarge);
+        return compressed -> new BoundedStream(
+                new Inflating(ChunkLimit.guard(compressed)), limits.payloadBytes(), limits::bodyTooLarge);
     }
 
     @Override

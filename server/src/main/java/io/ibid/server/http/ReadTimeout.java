@@ -82,15 +82,10 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
     @Override
     public void headers(ConnectionContext connection, Headers headers) {
         end();
-        ChunkLimit.reset(headers.contains(HeaderNames.TRANSFER_ENCODING));
+        ChunkLimit.reset(connection.dataReader(), headers.contains(HeaderNames.TRANSFER_ENCODING));
         if (headers instanceof WritableHeaders<?> writable) {
             normalize(writable);
         }
-    }
-
-    @Override
-    public void data(ConnectionContext connection, byte[] data, int position, int length) {
-        ChunkLimit.check(connection);
     }
 
     /** The web server matches the protocol of an upgrade and encodings case-sensitively, and refuses even the encoding that means none. */
@@ -108,7 +103,9 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
 
     @Override
     public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
-        request.streamFilter(Body::new);
+        // GzipDecoding guards a compressed body, beneath this filter.
+        boolean isCompressed = request.headers().contains(HeaderNames.CONTENT_ENCODING);
+        request.streamFilter(in -> new Body(isCompressed ? in : ChunkLimit.guard(in)));
         chain.proceed();
     }
 

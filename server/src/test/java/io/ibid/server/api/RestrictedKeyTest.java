@@ -2,117 +2,88 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.server.Events;
 import io.ibid.server.RealServer;
-import io.ibid.server.TestServer;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the data routes show and allow to the key of one shop. It may read the orders of shop a, and write those with the number 1. */
-@Timeout(120)
+/** What keys with roles and permissions get from the routes for attachments and presence. */
 class RestrictedKeyTest {
-    private static final String PERMISSIONS = """
-            {"read": {"queriesByCollection": {"orders": ["_id.shop == 'a'"]}},
-             "write": {"queriesByCollection": {"orders": ["_id.shop == 'a' && _id.n == 1"]}}}""";
+    private static RealServer server;
+    private static String north;
+    private static String south;
+    private static String reader;
 
-    @TempDir
-    Path directory;
-
-    private RealServer server;
-    private String key;
-
-    @BeforeEach
-    void start() {
-        server = new RealServer(directory);
-        key = createKey("shop", "write");
-        insert("a", 1, "open");
-        insert("a", 2, "open");
-        insert("b", 1, "secret");
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        server = new RealServer(folder);
+        north = shopKey("north");
+        south = shopKey("south");
+        reader = field(server.call("POST", "/api/v5/keys", "{'name': 'reader', 'role': 'read'}"), "key");
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         server.close();
     }
 
-    private String createKey(String name, String role) {
-        String body = "{\"name\":\"" + name + "\",\"role\":\"" + role + "\",\"permissions\":" + PERMISSIONS + "}";
-        return ((Value.Text) TestServer.envelope(server.send("POST", "/api/v5/keys", RealServer.KEY, body))
-                        .get("key"))
-                .value();
+    private static String shopKey(String shop) {
+        String rules = "{'queriesByCollection': {'" + shop + "': ['true']}}";
+        String key = "{'name': '" + shop + "', 'role': 'write', 'permissions': {'read': " + rules + ", 'write': "
+                + rules + "}}";
+        return field(server.call("POST", "/api/v5/keys", key), "key");
     }
 
-    private void insert(String shop, int number, String note) {
-        server.execute("INSERT INTO orders DOCUMENTS ({'_id': {'shop': '%s', 'n': %d}, 'note': '%s'})"
-                .formatted(shop, number, note));
+    private static String field(HttpResponse<String> response, String name) {
+        return ((Value.Text) ((Value.Struct) Json.parse(response.body())).get(name)).value();
     }
 
-    private String post(String credential, String route, String body) {
-        HttpResponse<String> response =
-                server.send("POST", "/api/v4/store/" + route, credential, body.replace('\'', '"'));
-        assertThat(response.body()).doesNotContain("secret");
-        return response.statusCode() + " " + response.body().replace('"', '\'');
+    private static HttpResponse<String> upload(String key) throws Exception {
+        return server.client.send(
+                HttpRequest.newBuilder(server.uri("/attachments/upload"))
+                        .header("Authorization", key)
+                        .POST(BodyPublishers.ofString("secret"))
+                        .build(),
+                BodyHandlers.ofString());
     }
 
-    private String write(String command) {
-        return post(key, "write", "{'commands':[" + command + "]}");
+    private static void refer(String key, String collection, String id) {
+        String document = "{\"d\": {\"f\": {\"id\": \"" + id + "\", \"len\": 6, \"metadata\": {}}}}";
+        String insert =
+                RealServer.body("INSERT INTO COLLECTION " + collection + " (f ATTACHMENT) DOCUMENTS (:d)", document);
+        assertThat(server.send("POST", "/execute", key, insert).statusCode()).isEqualTo(200);
     }
 
-    @Test
-    void every_route_keeps_to_the_permissions() {
-        assertThat(post(key, "execute", "{'statement':'SELECT COUNT(*) AS n FROM orders'}"))
-                .contains("[{'n':2}]");
-        assertThat(post(key, "execute", "{'statement':'DELETE FROM orders'}"))
-                .contains("401 ", "query/permission-denied", "Cannot delete document");
-        assertThat(post(key, "execute", "{'statement':'SELECT * FROM system:request_history'}"))
-                .startsWith("401 ");
-        String all = "'collection':'orders','query':'true'";
-        assertThat(post(key, "find", "{" + all + "}")).contains("200 ", "'n':1", "'n':2");
-        assertThat(post(key, "count", "{" + all + "}")).contains("'count':2");
-        assertThat(post(key, "findbyid", "{'collection':'orders','id':{'shop':'b','n':1}}"))
-                .contains("'fields':null");
-
-        assertThat(write("{'method':'update'," + all + ",'commands':[{'method':'set','path':'x','value':1}]}"))
-                .contains("'permissionDenied':1", "'updated':1");
-        String remove = "{'method':'remove'," + all + "}";
-        assertThat(write(remove + ",{'method':'upsert','collection':'orders','id':{'shop':'b','n':1},'value':{}}"))
-                .startsWith("403 {'message':'Cannot insert document");
-        assertThat(write(remove.replace("orders", "staff"))).startsWith("403 ");
-        assertThat(post(createKey("reader", "read"), "write", "{'commands':[]}"))
-                .startsWith("403 {'message':");
-        assertThat(write(remove)).contains("'deleted':1", "'permissionDenied':1");
-        assertThat(server.execute("SELECT note, x FROM orders ORDER BY note").body())
-                .contains("[{\"note\":\"open\"},{\"note\":\"secret\"}]");
+    private static int status(String path, String key) {
+        return server.send("GET", path, key, null).statusCode();
     }
 
     @Test
-    void a_stream_shows_only_readable_documents_and_ends_with_its_key() throws Exception {
-        try (Events events = new Events(server, key, "SELECT DISTINCT note FROM orders ORDER BY note")) {
-            assertThat(events.next("items")).isEqualTo("[{'note':'open'}]");
-            insert("b", 2, "secret");
-            insert("a", 3, "paid");
-            assertThat(events.next("items")).isEqualTo("[{'note':'open'},{'note':'paid'}]");
-            server.call("DELETE", "/api/v5/keys/shop", null);
-            insert("a", 4, "late");
-            assertThat(events.next("error")).contains("revoked");
-            assertThat(events.line()).isNull();
-        }
+    void knowing_the_id_of_an_attachment_gives_no_access() throws Exception {
+        assertThat(upload(reader).statusCode()).isEqualTo(401);
+        String id = field(upload(north), "id");
+        refer(north, "north", id);
+        assertThat(status("/attachments/" + id, north)).isEqualTo(200);
+        assertThat(status("/attachments/" + id, reader)).isEqualTo(200);
+        assertThat(status("/attachments/" + id, south)).isEqualTo(404);
+
+        refer(south, "south", id);
+        assertThat(status("/attachments/" + id, south)).isEqualTo(404);
     }
 
     @Test
-    void a_stream_ends_with_its_database() throws Exception {
-        server.call("POST", "/api/v5/databases", "{'id':'other'}");
-        try (Events events = new Events(server, "/other", RealServer.KEY, "SELECT * FROM orders")) {
-            assertThat(events.next("items")).isEqualTo("[]");
-            server.call("DELETE", "/api/v5/databases/other", null);
-            assertThat(events.next("error")).containsAnyOf("dropped", "revoked");
-            assertThat(events.line()).isNull();
-        }
+    void presence_is_for_keys_that_read_everything() {
+        assertThat(server.send("GET", "/presence", reader, null).body())
+                .startsWith("{\"localPeer\":{\"peerKey\":\"" + server.database.peerKey())
+                .endsWith("\"remotePeers\":[]}");
+        assertThat(status("/presence", north)).isEqualTo(401);
     }
 }

@@ -1,9 +1,9 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,8 +1,5 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.threshold.ChannelThreshold;
-import java.util.ArrayList;
-import java.util.List;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
@@ -25,7 +22,10 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.DocumentId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;

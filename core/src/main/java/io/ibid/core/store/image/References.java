@@ -1,7 +1,5 @@
 package io.ibid.core.store.image;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
@@ -17,8 +15,10 @@ import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Tag;
 import io.ibid.core.value.View;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;

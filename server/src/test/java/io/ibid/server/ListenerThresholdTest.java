@@ -1,0 +1,46 @@
+package io.ibid.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.threshold.ListenerThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.server.api.AttachmentUploadTest;
+import io.ibid.server.filter.TrafficPolicyTest;
+import io.ibid.server.http.GzipTest;
+import io.ibid.server.tls.TlsTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the tests that cross each {@link ListenerThreshold}. */
+@Tag("slow")
+class ListenerThresholdTest {
+
+    @Test
+    void both_sides_of_every_threshold_are_reached(@TempDir Path folder) throws Exception {
+        ThresholdCoverage coverage = new ThresholdCoverage();
+        try (Tuning.Scope scope = Tuning.production().recordingTo(coverage).install()) {
+            TlsTest tls = new TlsTest();
+            tls.changed_files_are_reloaded_and_bad_ones_keep_the_old_certificate(folder.resolve("files"));
+            tls.an_issued_certificate_is_renewed_long_before_it_expires(folder.resolve("issued"));
+            tls.plain_http_is_told_to_use_tls_and_stalled_handshakes_are_closed(folder.resolve("stalled"));
+            new TrafficPolicyTest().buckets_refill_and_the_quietest_client_is_forgotten();
+            AttachmentUploadTest.start(folder.resolve("uploads"));
+            try {
+                new AttachmentUploadTest().an_upload_above_the_limit_gets_413();
+                new AttachmentUploadTest().a_large_chunk_is_buffered_for_a_client_with_a_key_only();
+            } finally {
+                AttachmentUploadTest.stop();
+            }
+            GzipTest.start(folder.resolve("gzip"));
+            try {
+                new GzipTest().a_long_response_is_compressed_if_accepted("gzip", 2_000, true);
+            } finally {
+                GzipTest.stop();
+            }
+        }
+        assertThat(coverage.gaps(ListenerThreshold.values())).isEmpty();
+    }
+}

@@ -1,0 +1,148 @@
+package io.ibid.server.filter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.threshold.ListenerThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.server.RealServer;
+import java.net.InetAddress;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** CORS, rate limits and trusted proxies. */
+public class TrafficPolicyTest {
+    private static final String EXECUTE = "/api/v5/store/execute";
+    private static final String APP = "https://app.example.com";
+    private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
+    private static final String FORWARDED = "X-Forwarded-For";
+    private static final Rate TWO_AN_HOUR = new Rate(2, 3_600);
+
+    private static HttpResponse<String> send(RealServer server, String method, String path, String... headers)
+            throws Exception {
+        return server.client.send(
+                HttpRequest.newBuilder(server.uri(path))
+                        .method(method, BodyPublishers.noBody())
+                        .headers(headers)
+                        .build(),
+                BodyHandlers.ofString());
+    }
+
+    private static HttpResponse<String> preflight(RealServer server, String origin) throws Exception {
+        return send(
+                server,
+                "OPTIONS",
+                EXECUTE,
+                "Origin",
+                origin,
+                "Access-Control-Request-Method",
+                "POST",
+                "Access-Control-Request-Headers",
+                "authorization,x-ditto-txn-id");
+    }
+
+    private static List<Network> networks(String... texts) {
+        return Stream.of(texts)
+                .map(text -> Objects.requireNonNull(Network.parse(text)))
+                .toList();
+    }
+
+    @Test
+    void any_page_may_call_by_default_but_needs_a_key(@TempDir Path folder) throws Exception {
+        try (RealServer server = new RealServer(folder)) {
+            HttpResponse<String> preflight = preflight(server, APP);
+            assertThat(preflight.statusCode()).isEqualTo(204);
+            assertThat(preflight.headers().firstValue(ALLOW_ORIGIN)).hasValue("*");
+            assertThat(preflight.headers().firstValue("Access-Control-Allow-Headers"))
+                    .hasValue("authorization,x-ditto-txn-id");
+
+            HttpResponse<String> call = send(server, "POST", EXECUTE, "Origin", APP);
+            assertThat(call.statusCode()).isEqualTo(401);
+            assertThat(call.headers().firstValue(ALLOW_ORIGIN)).hasValue("*");
+        }
+    }
+
+    @Test
+    void only_listed_origins_are_allowed_and_each_key_has_its_limit(@TempDir Path folder) throws Exception {
+        TrafficPolicy policy = new TrafficPolicy(List.of(APP), List.of(), null, TWO_AN_HOUR);
+        try (RealServer server = new RealServer(folder, options -> options.traffic(policy))) {
+            assertThat(preflight(server, APP).headers().firstValue(ALLOW_ORIGIN))
+                    .hasValue(APP);
+            HttpResponse<String> foreign = preflight(server, APP + ".example.org");
+            assertThat(foreign.statusCode()).isEqualTo(403);
+            assertThat(foreign.headers().firstValue(ALLOW_ORIGIN)).isEmpty();
+
+            assertThat(server.execute("SELECT * FROM c").statusCode()).isEqualTo(200);
+            assertThat(server.execute("SELECT * FROM c").statusCode()).isEqualTo(200);
+            HttpResponse<String> limited =
+                    send(server, "POST", EXECUTE, "Authorization", RealServer.KEY, "Origin", APP);
+            assertThat(limited.statusCode()).isEqualTo(429);
+            assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow())
+                    .isBetween(1L, 1_800L);
+            assertThat(limited.headers().firstValue(ALLOW_ORIGIN)).hasValue(APP);
+            assertThat(server.send("GET", "/health", null, null).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.0/8, 401", "10.0.0.1, 429"})
+    void wrong_keys_and_logins_count_by_address(String proxy, int statusOfAnother, @TempDir Path folder)
+            throws Exception {
+        TrafficPolicy policy = new TrafficPolicy(List.of(), networks(proxy), TWO_AN_HOUR, null);
+        try (RealServer server = new RealServer(folder, options -> options.traffic(policy))) {
+            assertThat(send(server, "POST", EXECUTE, FORWARDED, "2001:db8::1").statusCode())
+                    .isEqualTo(401);
+            assertThat(send(server, "GET", "/_ditto/auth/cert", FORWARDED, "2001:db8::2")
+                            .statusCode())
+                    .isEqualTo(200);
+            assertThat(send(server, "POST", "/_ditto/auth/login", FORWARDED, "2001:db8::3")
+                            .statusCode())
+                    .isEqualTo(429);
+            assertThat(send(server, "GET", "/health", FORWARDED, "2001:db8::3").statusCode())
+                    .isEqualTo(200);
+            assertThat(send(server, "POST", EXECUTE, FORWARDED, "2001:db8:0:1::1")
+                            .statusCode())
+                    .isEqualTo(statusOfAnother);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            192.0.2.9 | 198.51.100.1                          | 192.0.2.9
+            10.0.0.1  | ''                                    | 10.0.0.1
+            10.0.0.1  | 203.0.113.1, 198.51.100.1             | 198.51.100.1
+            10.0.0.1  | 203.0.113.1, 198.51.100.1:80,10.9.9.9 | 198.51.100.1
+            fd00::1   | [2001:db8::1]:443                     | 2001:db8::1
+            10.0.0.1  | 198.51.100.1, unknown                 | 10.0.0.1
+            """)
+    void a_forwarded_address_is_believed_from_proxies_only(String connected, String header, String client)
+            throws Exception {
+        ForwardedAddress forwarded = new ForwardedAddress(networks("10.0.0.0/8", "fd00::/8"));
+        assertThat(forwarded.client(InetAddress.getByName(connected), header)).isEqualTo(InetAddress.getByName(client));
+    }
+
+    @Test
+    public void buckets_refill_and_the_quietest_client_is_forgotten() {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(ListenerThreshold.RATE_LIMIT_CLIENTS, 2)
+                .install()) {
+            AtomicLong nanos = new AtomicLong(-5);
+            TokenBuckets buckets = new TokenBuckets(Objects.requireNonNull(Rate.parse("2/10s")), nanos::get);
+            assertThat(Stream.of("a", "a", "a", "b", "b").map(buckets::take))
+                    .containsExactly(0L, 0L, 5_000_000_000L, 0L, 0L);
+            nanos.addAndGet(5_000_000_000L);
+            assertThat(Stream.of("a", "a", "c", "a", "b", "b").map(buckets::take))
+                    .containsExactly(0L, 5_000_000_000L, 0L, 5_000_000_000L, 0L, 0L);
+        }
+    }
+}
