@@ -187,11 +187,6 @@ public final class Attachments implements SideChannel {
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
-    /** Asks the remote peers to vouch for the unconfirmed references to a content that is here. A fetch asks by itself. */
-    public void confirm(AttachmentId id) {
-        fetches.confirm(id);
-    }
-
     /** Deletes a content at once, unless it is held or a document refers to it. */
     public void discard(AttachmentId id) {
         collector.discard(id);

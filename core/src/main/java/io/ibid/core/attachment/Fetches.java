@@ -105,12 +105,7 @@ final class Fetches {
         }
     }
 
-    /** Asks all remote peers to vouch for the unconfirmed references to the content. */
-    void confirm(AttachmentId id) {
-        sharing.askToVouch(peers, id);
-    }
-
-    /** Likewise, for the reference of one document. */
+    /** Asks all remote peers to vouch for the document's reference to the content, if it is unconfirmed. */
     void confirm(AttachmentId id, DocumentKey document) {
         sharing.askToVouch(peers, id, document);
     }
