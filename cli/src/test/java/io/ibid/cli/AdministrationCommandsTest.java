@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code keys} and {@code databases}, against a server in this process. */
+/** {@code keys}, {@code databases} and {@code revocations}, against a server in this process. */
 @Tag("slow")
 final class AdministrationCommandsTest {
     private static final String KEY = "the key of the operator";
@@ -52,6 +52,17 @@ final class AdministrationCommandsTest {
                 .toArray(String[]::new);
         int code = Main.run(new PrintWriter(out), new PrintWriter(err), all);
         return new Result(code, out.toString(), err.toString());
+    }
+
+    @Test
+    void revocations_are_created_and_listed() {
+        assertThat(run(KEY, "revocations", "create", "--user", "o'neil", "--reason", "lost")
+                        .code())
+                .isZero();
+        assertThat(run(KEY, "revocations", "create", "--filter", "shop = 1").err())
+                .contains("invalid revocation filter");
+        assertThat(run(KEY, "revocations", "create").err()).contains("either --user ID or --filter");
+        assertThat(run(KEY, "revocations", "list").out()).contains("o'neil", "lost", "(1 row)");
     }
 
     @Test

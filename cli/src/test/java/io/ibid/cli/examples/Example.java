@@ -51,8 +51,12 @@ final class Example implements AutoCloseable {
     }
 
     static Example start(Path examples, String command, Path folder) throws IOException {
+        return start(java(examples, command), folder);
+    }
+
+    static Example start(List<String> command, Path folder) throws IOException {
         Path out = Files.createTempFile(folder, "example-", ".out");
-        ProcessBuilder builder = new ProcessBuilder(java(examples, command))
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile());
@@ -86,6 +90,11 @@ final class Example implements AutoCloseable {
             }
             Thread.sleep(20);
         }
+    }
+
+    /** All that it has written to stdout and stderr. */
+    String output() throws IOException {
+        return Files.readString(out);
     }
 
     /** Its exit code. */
