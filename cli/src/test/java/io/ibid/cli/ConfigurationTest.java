@@ -206,4 +206,25 @@ class ConfigurationTest {
         assertThat(refusal("peer", "--data", folder.toString(), "--listen", "nowhere"))
                 .startsWith("error: --listen");
     }
+
+    @Test
+    void a_mapping_may_name_files() throws IOException {
+        String file = write("a.yaml", "data: d\noidc-permissions: {staff: a=b.json}\noidc-audience: {staff: 007}\n");
+        CommandSpec serve = parse("serve", "--config", file);
+        assertThat(text(serve, "--oidc-permissions")).isEqualTo("[staff=" + folder.resolve("a=b.json") + "]");
+        assertThat(text(serve, "--oidc-audience")).isEqualTo("[staff=007]");
+    }
+
+    @Test
+    void the_sample_configurations_load() throws IOException {
+        for (String secret : List.of("api-key", "webhook-secret", "login")) {
+            write(secret, "shops:" + SECRET);
+        }
+        for (Map.Entry<String, String> sample :
+                Map.of("serve", "server.yaml", "peer", "edge.yaml").entrySet()) {
+            String text = Files.readString(Path.of("../examples/deploy", sample.getValue()));
+            CommandSpec command = parse(sample.getKey(), "--config", write(sample.getValue(), text));
+            assertThat(text(command, "--data")).isEqualTo("/var/lib/ibid");
+        }
+    }
 }

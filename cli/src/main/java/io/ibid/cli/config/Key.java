@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,7 +58,7 @@ record Key(OptionSpec option) {
     }
 
     boolean isPath() {
-        return option.auxiliaryTypes()[0] == Path.class || Set.of("FILE", "DIR").contains(option.paramLabel());
+        return option.auxiliaryTypes()[0] == Path.class || option.paramLabel().matches("(\\w+=)?(FILE|DIR)");
     }
 
     boolean isRepeatable() {

@@ -154,19 +154,35 @@ final class YamlFile {
         }
         if (key.isRepeatable() && node instanceof SequenceNode list) {
             return list.getValue().stream()
-                    .map(item -> new Setting(key, text(key, item), place(item.getStartMark())))
+                    .map(item -> setting(key, text(key, item), item))
                     .toList();
         }
         if (key.isMapping() && node instanceof MappingNode mapping) {
             return entries(mapping).entrySet().stream()
-                    .map(item -> new Setting(
+                    .map(item -> setting(
                             key,
                             item.getKey() + "=" + text(key, item.getValue().getValueNode()),
-                            place(item.getValue().getKeyNode().getStartMark())))
+                            item.getValue().getKeyNode()))
                     .toList();
         }
-        return List.of(
-                new Setting(key, text(key, node), place(entry.getKeyNode().getStartMark())));
+        return List.of(setting(key, text(key, node), entry.getKeyNode()));
+    }
+
+    private Setting setting(Key key, String text, Node node) {
+        return new Setting(key, key.isPath() ? resolve(key, text, node) : text, place(node.getStartMark()));
+    }
+
+    /** Makes a path relative to this file. In {@code NAME=FILE}, the path follows the name. */
+    private String resolve(Key key, String text, Node node) {
+        int start = key.isMapping() ? text.indexOf('=') + 1 : 0;
+        if (text.startsWith("~/", start)) {
+            throw refusal(node, key.name() + " begins with ~, which only a shell expands; write the whole path");
+        }
+        try {
+            return text.substring(0, start) + file.toAbsolutePath().resolveSibling(text.substring(start));
+        } catch (InvalidPathException malformed) {
+            throw refusal(node, key.name() + " is not a path: " + malformed.getReason());
+        }
     }
 
     /** The value as a flag would give it. */
@@ -184,15 +200,7 @@ final class YamlFile {
             throw refusal(node, key.name() + " has no value; remove the key to use its default, or " + QUOTING_HINT);
         }
         // A block scalar ends with a line break that is not meant as part of the value.
-        String text = expand(scalar).replaceFirst("\n+$", "");
-        if (key.isPath() && text.startsWith("~/")) {
-            throw refusal(node, key.name() + " begins with ~, which only a shell expands; write the whole path");
-        }
-        try {
-            return key.isPath() ? file.toAbsolutePath().resolveSibling(text).toString() : text;
-        } catch (InvalidPathException malformed) {
-            throw refusal(node, key.name() + " is not a path: " + malformed.getReason());
-        }
+        return expand(scalar).replaceFirst("\n+$", "");
     }
 
     /** Replaces a value that consists of {@code ${NAME}} by that environment variable. */

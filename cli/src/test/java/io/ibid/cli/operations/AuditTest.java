@@ -66,6 +66,19 @@ class AuditTest {
     }
 
     @Test
+    void a_refused_login_is_recorded_without_its_token() throws Exception {
+        try (RunningServer server = new RunningServer(folder)) {
+            String login = "{\"databaseID\":\"demo\",\"provider\":\"unknown\",\"token\":\"planted\"}";
+            assertThat(server.send("POST", "/_ditto/auth/login", "", login).statusCode())
+                    .isEqualTo(401);
+            // The same connection serves this request, after the entry of the login was written.
+            assertThat(server.get("/api/v5/audit", KEY).body())
+                    .contains("POST /_ditto/auth/login", "refused")
+                    .doesNotContain("planted");
+        }
+    }
+
+    @Test
     void an_admin_key_sees_only_its_database() throws Exception {
         try (RunningServer server = new RunningServer(folder)) {
             server.post("/api/v5/databases", "{\"id\":\"other\"}");

@@ -2,7 +2,6 @@ package io.ibid.server.audit;
 
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.AuditLog.Outcome;
-import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Role;
@@ -19,14 +18,20 @@ public final class FailureAudit implements Filter {
     @Override
     public void apply(Exchange exchange, Runnable next) {
         Route route = exchange.route();
-        if (route != null) {
-            exchange.onFailure(failure -> record(exchange, route, failure));
+        if (route == null) {
+            next.run();
+        } else if (route.role() == Role.NONE) {
+            // A login checks its credential itself, and its reason may quote the provider.
+            next.run();
+            record(exchange, route, exchange.response().status().code(), "the login was refused");
+        } else {
+            exchange.onFailure(failure -> record(exchange, route, failure.status(), failure.description()));
+            next.run();
         }
-        next.run();
     }
 
-    private void record(Exchange exchange, Route route, Failure failure) {
-        boolean isRefused = failure.status() == 401 || failure.status() == 403;
+    private void record(Exchange exchange, Route route, int status, String error) {
+        boolean isRefused = status == 401 || status == 403;
         boolean isAdministrative =
                 route.role().includes(Role.ADMIN) && exchange.principal().role().includes(route.role());
         if (isRefused || isAdministrative) {
@@ -35,8 +40,8 @@ public final class FailureAudit implements Filter {
                     route.method().text() + " " + route.path(),
                     isRefused ? Outcome.REFUSED : Outcome.FAILED,
                     Value.Struct.builder()
-                            .put("status", Value.of(failure.status()))
-                            .put("error", Value.of(failure.description()))
+                            .put("status", Value.of(status))
+                            .put("error", Value.of(error))
                             .build());
         }
     }
