@@ -71,7 +71,7 @@ public final class ObserveHandler implements AutoCloseable {
 
     private Answer awaitNext(LiveAnswers answers, EventStream events, Exchange exchange) throws InterruptedException {
         while (true) {
-            Answer answer = answers.poll(Math.min(CHECK_EVERY_MS, HTTP_OBSERVE_HEARTBEAT_MS.value()));
+            Answer answer = answers.poll(CHECK_EVERY_MS);
             // Checked after the wait, so that a result of a commit after a revocation is never sent.
             Failure end = reasonToEnd(exchange);
             if (end != null) {

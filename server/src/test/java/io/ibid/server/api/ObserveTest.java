@@ -98,7 +98,7 @@ public class ObserveTest {
         Tuning tuning = production
                 .with(HTTP_OBSERVE_STREAMS, 1)
                 .with(HTTP_OBSERVE_BODY_BYTES, 200)
-                .with(HTTP_OBSERVE_HEARTBEAT_MS, 50)
+                .with(HTTP_OBSERVE_HEARTBEAT_MS, 750)
                 .with(HTTP_OBSERVE_WRITE_TIMEOUT_MS, 1_000);
         try (Tuning.Scope scope = tuning.install();
                 RealServer server = new RealServer(directory)) {
