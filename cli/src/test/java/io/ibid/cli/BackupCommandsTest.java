@@ -3,6 +3,7 @@ package io.ibid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ibid.cli.client.ApiClient;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -109,7 +111,9 @@ class BackupCommandsTest {
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!condition.call()) {
+            assertThat(deadlineNs - System.nanoTime()).as("time left for sync").isPositive();
             Thread.sleep(20);
         }
     }
@@ -182,6 +186,8 @@ class BackupCommandsTest {
             AttachmentId late = attach(two, 300_001);
             run(one, "INSERT INTO accounts DOCUMENTS ({'_id': 'late'})");
             await(() -> inSync(first.database, one, two) && has(first.database, late));
+            revoke("userID == 'mallory'");
+            await(() -> hasRevocation(one));
             first.close();
 
             for (int round = 1; round <= 2; round++) {
@@ -190,6 +196,7 @@ class BackupCommandsTest {
                 writeBeforeDevicesReturn(round, early, late);
                 try (Served restored = new Served("data")) {
                     await(() -> inSync(restored.database, one, two) && has(restored.database, late));
+                    await(() -> hasRevocation(restored.database));
                     assertBalanced(restored.database);
                     // The two restored servers are different actors, or their increments would count as one.
                     assertThat(run(one, "SELECT restores FROM accounts WHERE _id = 0"))
@@ -198,6 +205,19 @@ class BackupCommandsTest {
                 }
             }
         }
+    }
+
+    private void revoke(String filter) {
+        try (ApiClient api = new ApiClient(url(), null, KEY)) {
+            api.call(
+                    "POST",
+                    "auth/revocations",
+                    Value.Struct.builder().put("filter", Value.of(filter)).build());
+        }
+    }
+
+    private static boolean hasRevocation(OpenDatabase database) {
+        return !database.localState().list("revocations").isEmpty();
     }
 
     private static boolean inSync(OpenDatabase server, OpenDatabase one, OpenDatabase two) {
@@ -240,6 +260,7 @@ class BackupCommandsTest {
             assertBalanced(alone);
             assertThat(has(alone, early)).isTrue();
             assertThat(has(alone, late)).isFalse();
+            assertThat(hasRevocation(alone)).isFalse();
             run(alone, "UPDATE accounts APPLY restores INCREMENT BY 1 WHERE _id = 0");
             Random random = new Random(round);
             for (int transfer = 0; transfer < 20; transfer++) {
