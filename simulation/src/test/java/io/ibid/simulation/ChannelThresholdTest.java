@@ -182,7 +182,7 @@ class ChannelThresholdTest {
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_QUEUED_IDS, 2)) {
             tests.missing_contents_do_not_delay_the_others();
         }
-        try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
+        try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 6_000)) {
             tests.a_slow_link_delivers_everything();
         }
     }

@@ -53,6 +53,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 .address(address)
                 .port(port)
                 .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates))
+                .maxTcpConnections(ConnectionLimit.ofProcess())
                 .shutdownHook(false)
                 .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))
