@@ -46,6 +46,20 @@ public final class BackupRouteTest {
         }
     }
 
+    /** Retries, because the previous request keeps its slot for a moment after its response. */
+    private static RawConnection beginBackup(RealServer server) throws Exception {
+        while (true) {
+            RawConnection client = new RawConnection(server.http.port());
+            String statusLine = client.send(GET).read(12);
+            if (statusLine.endsWith("200")) {
+                return client;
+            }
+            client.close();
+            assertThat(statusLine).endsWith("503");
+            Thread.sleep(20);
+        }
+    }
+
     /** Run by the test of the server's thresholds. */
     public static void clientsThatVanishOrStallGiveUpTheirSlot(Path data, Tuning tuning) throws Exception {
         Tuning oneSlot = tuning.with(RUNNING_BACKUPS, 1);
@@ -62,8 +76,7 @@ public final class BackupRouteTest {
                 awaitFreeSlot(server);
             }
             try (Tuning.Scope scope = oneSlot.with(BACKUP_STALL_MS, 300).install();
-                    RawConnection stalled = new RawConnection(server.http.port())) {
-                assertThat(stalled.send(GET).read(12)).endsWith("200");
+                    RawConnection stalled = beginBackup(server)) {
                 awaitFreeSlot(server);
             }
         }
