@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.config.SubscriptionQuery;
@@ -137,6 +138,16 @@ class ConfigurationTest {
         assertThat(text(parse("serve", "--config", file), "--api-key")).isEqualTo("--@x=y z");
         assertThat(text(parse("serve", "--config", file, "--api-key-file", write("other", "flag")), "--api-key"))
                 .isEqualTo("flag");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"128, 64", "128, 76", "64, 64", "48, 64", "32, 64"})
+    void a_base64_secret_may_be_wrapped_into_lines(int bytes, int width) throws IOException {
+        String wrapped = Base64.getMimeEncoder(width, new byte[] {'\n'}).encodeToString(new byte[bytes]);
+        String secret = Base64.getEncoder().encodeToString(new byte[bytes]);
+        String file = write("secrets", wrapped + "\n" + wrapped + "\n");
+        assertThat(text(parse("serve", "--data", "d", "--webhook-secret-file", file), "--webhook-secret"))
+                .isEqualTo(List.of(secret, secret).toString());
     }
 
     @Test
