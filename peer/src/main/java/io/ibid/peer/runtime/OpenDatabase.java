@@ -82,6 +82,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final AttachmentStore attachments;
     private final BlockingLocalState localState;
     private final BackupSources backups;
+    private final SystemInfo systemInfo;
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
     private final RemoteQueryExecutor remoteQueryExecutor;
@@ -156,7 +157,8 @@ public final class OpenDatabase implements AutoCloseable {
         database.store().register(remoteQueries);
         database.store().register(supportBundles);
         new ProcessInfo(database, this::syncs, statements::memoryBytes, sync::listening).register();
-        database.store().register(new SystemInfo(database, directory.path(), sync::listening));
+        this.systemInfo = new SystemInfo(database, directory.path(), sync::listening);
+        database.store().register(systemInfo);
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
         loop.runSoon(database.indexing()::resume);
         if (options.server()) {
@@ -320,6 +322,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** The database as it is now, held for a backup until the caller closes it. */
     public BackupSource backupSource() {
         return backups.open();
+    }
+
+    /** Empties {@code recent_errors} in {@code system:system_info}. They are those of the process, and may concern its other databases. */
+    public void hideRecentErrors() {
+        systemInfo.hideRecentErrors();
     }
 
     /** The system parameters that are in force. */

@@ -31,6 +31,7 @@ final class SystemInfo implements SystemCollection {
     private final Path directory;
     private final Supplier<List<String>> listening;
     private volatile @Nullable Sample latest;
+    private volatile boolean hidesErrors;
 
     /** @param listening the open ports */
     SystemInfo(Database database, Path directory, Supplier<List<String>> listening) {
@@ -59,6 +60,10 @@ final class SystemInfo implements SystemCollection {
         return sample.rows;
     }
 
+    void hideRecentErrors() {
+        hidesErrors = true;
+    }
+
     private List<Value.Struct> sampled() {
         Rows rows = new Rows(Instant.now().toString());
         rows.add("core", "ditto_sdk_version", Value.of(Release.VERSION));
@@ -73,7 +78,7 @@ final class SystemInfo implements SystemCollection {
         }
         rows.add("logs", "enabled", Value.TRUE);
         rows.add("logs", "minimum_level", Value.of(minimumLevel()));
-        rows.add("logs", "recent_errors", RecentErrors.INSTANCE.latest());
+        rows.add("logs", "recent_errors", hidesErrors ? Value.Array.EMPTY : RecentErrors.INSTANCE.latest());
         files(rows);
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());

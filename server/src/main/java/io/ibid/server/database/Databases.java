@@ -137,7 +137,9 @@ public final class Databases implements AutoCloseable {
     }
 
     private HostedDatabase open(String id) {
+        main.open().hideRecentErrors();
         OpenDatabase opened = catalog.open(id);
+        opened.hideRecentErrors();
         HostedDatabase database = new HostedDatabase(opened);
         try {
             features.forEach(feature -> feature.openFor(database));

@@ -1,5 +1,6 @@
 package io.ibid.server.admin;
 
+import io.ibid.core.env.Logs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -255,5 +256,15 @@ final class DatabasesTest {
         assertThat(list()).contains("is missing");
         assertThat(drop("lost")).startsWith("200");
         assertThat(list()).doesNotContain("lost");
+    }
+
+    @Test
+    void a_database_does_not_see_the_errors_of_another() {
+        create("shop");
+        Logs.of("io.ibid").error("The attachment RUGplanted cannot be read");
+        for (String prefix : new String[] {"", "/shop"}) {
+            assertThat(run(prefix, "SELECT value FROM system:system_info WHERE key = 'recent_errors'"))
+                    .contains("[{\"value\":[]}]");
+        }
     }
 }
