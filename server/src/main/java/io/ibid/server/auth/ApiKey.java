@@ -44,6 +44,11 @@ public final class ApiKey {
         return letters(random, 8) + MARK + letters(random, 32);
     }
 
+    /** Whether the text may hold a generated key, and so must not be quoted. */
+    static boolean resemblesKey(String text) {
+        return text.contains(MARK);
+    }
+
     private static String letters(SecureRandom random, int count) {
         StringBuilder letters = new StringBuilder(count);
         for (int i = 0; i < count; i++) {

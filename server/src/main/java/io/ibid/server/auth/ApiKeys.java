@@ -1,5 +1,6 @@
 package io.ibid.server.auth;
 
+import io.ibid.server.http.Refusal;
 import static io.ibid.core.threshold.ServerThreshold.API_KEYS;
 
 import io.ibid.core.value.Value;
@@ -86,21 +87,30 @@ public final class ApiKeys implements AutoCloseable {
     /**
      * Removes a key, durably. Its principals become invalid.
      *
+     * @param nameOrKey the key itself serves whoever has found it leaked, and does not know its name
      * @throws Refusal 404
      */
-    public IssuedKey revoke(String name) {
+    public IssuedKey revoke(String nameOrKey) {
         changes.lock();
         try {
-            IssuedKey key = named(name)
-                    .orElseThrow(() -> Failure.notFound(
-                                    "cannot revoke the API key " + name + ": this database has no key of that name")
-                            .refusal());
-            state.remove(NAMESPACE, name);
+            IssuedKey key = named(nameOrKey)
+                    .or(() -> Optional.ofNullable(byHash.get(hash(nameOrKey))))
+                    .orElseThrow(() -> notFound(nameOrKey));
+            state.remove(NAMESPACE, key.name());
             byHash.remove(key.hash());
             return key;
         } finally {
             changes.unlock();
         }
+    }
+
+    /** The message goes into the audit log. */
+    private static Refusal notFound(String nameOrKey) {
+        return Failure.notFound(
+                        ApiKey.resemblesKey(nameOrKey)
+                                ? "cannot revoke the API key: this database has no such key"
+                                : "cannot revoke the API key " + nameOrKey + ": this database has no key of that name")
+                .refusal();
     }
 
     private Optional<IssuedKey> named(String name) {

@@ -71,7 +71,7 @@ final class Challenges {
 
     private JWTClaimsSet verify(String challenge) throws LoginException {
         try {
-            SignedJWT jwt = SignedJWT.parse(challenge);
+            SignedJWT jwt = Jwts.parse(challenge);
             if (jwt.verify(new MACVerifier(key))) {
                 return jwt.getJWTClaimsSet();
             }

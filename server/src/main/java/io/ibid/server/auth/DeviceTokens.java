@@ -89,7 +89,7 @@ final class DeviceTokens {
     @Nullable
     Token verify(String text) {
         try {
-            SignedJWT jwt = SignedJWT.parse(text);
+            SignedJWT jwt = Jwts.parse(text);
             if (!jwt.verify(verifier)) {
                 return null;
             }

@@ -88,7 +88,7 @@ public final class OidcProvider implements IdentityProvider {
                     + ", so it serves only the server's main database");
         }
         try {
-            SignedJWT jwt = SignedJWT.parse(token);
+            SignedJWT jwt = Jwts.parse(token);
             verifySignature(jwt);
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
             Instant now = Instant.now();

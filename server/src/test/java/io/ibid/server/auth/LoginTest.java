@@ -126,6 +126,18 @@ final class LoginTest {
     }
 
     @Test
+    void a_token_whose_header_is_null_is_rejected() throws Exception {
+        String token = "bnVsbA.e30.AA";
+        try (RealServer server = withWebhook()) {
+            assertThat(read(server, token)).startsWith("401 ");
+            String login = json("{'databaseID':'demo','peerKey':'" + device.peerKey + "','challenge':'" + token + "'}");
+            assertThat(summary(server.send("POST", "/_ditto/auth/login", null, login)))
+                    .startsWith("401 ")
+                    .contains("not issued by this server");
+        }
+    }
+
+    @Test
     void a_device_token_opens_the_http_api_with_its_permissions_until_it_expires() throws Exception {
         try (RealServer server = withWebhook()) {
             server.execute("INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'north'}}), ({'_id': {'shop': 'south'}})");

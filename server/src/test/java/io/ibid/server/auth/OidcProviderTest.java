@@ -90,6 +90,7 @@ final class OidcProviderTest {
     @Test
     void wrong_signatures_are_rejected() throws Exception {
         assertFails("two.parts", 401, "not a signed JSON web token");
+        assertFails("bnVsbA.e30.AA", 401, "not a signed JSON web token"); // the header is null
         assertFails(new PlainJWT(issuer.claims().build()).serialize(), 401, "not a signed JSON web token");
         SignedJWT hmac = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("first").build(),
