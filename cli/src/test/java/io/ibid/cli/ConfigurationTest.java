@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.config.SubscriptionQuery;
@@ -13,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -84,6 +84,7 @@ final class ServerThresholdTest {
         remoteQueriesAreBounded();
         aBusyServerDelaysADeviceAndLosesNothing();
         scansOfAnyPaceGiveAllRows();
+        ObserveTest.aRestrictedKeyHasAQuota(directory.resolve("quota"), production);
         ObserveTest.streamsAreBoundedAndFreed(directory.resolve("observe"), production);
         assertThatThrownBy(() -> withTuning(production, () -> ApiKey.of("short")))
                 .hasMessageContaining("16 characters");

@@ -106,6 +106,11 @@ public final class Rules {
         return everything;
     }
 
+    /** Whether there is no rule for any collection. */
+    public boolean coversNothing() {
+        return !everything && byCollection.isEmpty();
+    }
+
     /** Whether a rule holds for the id. A rule that fails to evaluate does not hold. */
     public boolean covers(String collection, DocumentId id) {
         if (everything) {

@@ -23,6 +23,8 @@ public enum ServerThreshold implements Threshold {
 
     /** Time without progress after which a connection is closed; proxies and clients give up idle ones after 30 to 60 s. */
     HTTP_READ_TIMEOUT_MS(Range.limit(75_000)),
+    /** Time for which one write to an event stream or of a long response may block; then the connection is closed. */
+    HTTP_WRITE_TIMEOUT_MS(Range.limit(75_000)),
     /** Time for one request, from the end of its body to its last row. */
     HTTP_REQUEST_TIMEOUT_MS(Range.limit(30_000)),
     /** Time for which a request waits for the commit that {@code X-DITTO-TXN-ID} names. */
@@ -60,12 +62,12 @@ public enum ServerThreshold implements Threshold {
     BACKUP_STALL_MS(Range.limit(60_000)),
     /** Open streams of {@code store/observe}; a further one gets 503. */
     HTTP_OBSERVE_STREAMS(Range.limit(1_024)),
+    /** Open streams of one key or user with restricted permissions; a further one gets 429. */
+    HTTP_OBSERVE_RESTRICTED_STREAMS(Range.limit(128)),
     /** Size of a request to {@code store/observe}, whose statement and arguments stay in memory while the stream is open. */
     HTTP_OBSERVE_BODY_BYTES(Range.limit(64 << 10)),
     /** Time without an event after which a stream sends a heartbeat; proxies close idle connections after 30 to 60 s. */
     HTTP_OBSERVE_HEARTBEAT_MS(Range.limit(15_000)),
-    /** Time for which one write to a stream may block; then the connection is closed. */
-    HTTP_OBSERVE_WRITE_TIMEOUT_MS(Range.limit(75_000)),
     /** Length that an API key must have. */
     API_KEY_MIN_CHARS(Range.limit(16)),
     /** Size of the body of a login request. */

@@ -1,6 +1,7 @@
 package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
 
 import io.ibid.core.error.ErrorCode;
@@ -12,6 +13,9 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +28,42 @@ public final class ObserveHandler implements AutoCloseable {
     private final StatementRequests requests;
     private final int streamsMax = HTTP_OBSERVE_STREAMS.intValue();
     private final Semaphore places = new Semaphore(streamsMax);
+
+    /** The open streams of each restricted credential, by database and name. */
+    private final ConcurrentMap<String, Integer> restrictedStreams = new ConcurrentHashMap<>();
+
     private volatile boolean stopping;
 
     public ObserveHandler(StatementRequests requests) {
         this.requests = requests;
     }
 
+    /** A restricted credential has a quota, so that one user cannot take all of the server's streams. */
     public void observe(Exchange exchange) throws InterruptedException {
+        Principal principal = exchange.principal();
+        if (!principal.isRestricted()) {
+            serve(exchange);
+            return;
+        }
+        String owner = exchange.database().id() + "/" + principal.name();
+        int open = restrictedStreams.merge(owner, 1, Integer::sum);
+        try {
+            if (HTTP_OBSERVE_RESTRICTED_STREAMS.isExceededBy(open)) {
+                throw new Failure(
+                                429,
+                                "http/too-many-requests",
+                                principal.name() + " has the maximum of " + HTTP_OBSERVE_RESTRICTED_STREAMS.value()
+                                        + " live queries for restricted permissions; close one first")
+                        .with("Retry-After", "5")
+                        .refusal();
+            }
+            serve(exchange);
+        } finally {
+            restrictedStreams.computeIfPresent(owner, (name, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private void serve(Exchange exchange) throws InterruptedException {
         if (HTTP_OBSERVE_STREAMS.observe(!places.tryAcquire())) {
             throw new Failure(
                             503,

@@ -14,8 +14,10 @@ import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Limit;
+import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
-import java.io.IOException;
+import java.io.InputStream;
 import java.security.interfaces.ECPublicKey;
 import java.time.InstantSource;
 import java.util.stream.Collectors;
@@ -52,7 +54,7 @@ public final class Login {
                         .build());
     }
 
-    public void login(Exchange exchange) {
+    public void login(Exchange exchange) throws InterruptedException {
         String client = exchange.clientAddress().getHostAddress();
         try {
             Value.Struct body = body(exchange);
@@ -80,21 +82,27 @@ public final class Login {
         }
     }
 
-    private static Value.Struct body(Exchange exchange) throws LoginException {
+    private static Value.Struct body(Exchange exchange) throws InterruptedException {
+        byte[] body = RequestBody.stream(
+                exchange.request(),
+                new Limit(LOGIN_REQUEST_BYTES, null),
+                Login::invalidBody,
+                InputStream::readAllBytes);
         try {
-            byte[] body = exchange.request().content().inputStream().readNBytes(LOGIN_REQUEST_BYTES.intValue() + 1);
-            if (!LOGIN_REQUEST_BYTES.isExceededBy(body.length) && Json.parse(body) instanceof Value.Struct object) {
+            if (Json.parse(body) instanceof Value.Struct object) {
                 return object;
             }
-            throw invalidBody();
-        } catch (IOException | MalformedException e) {
-            throw invalidBody();
+            throw invalidBody().refusal();
+        } catch (MalformedException e) {
+            throw invalidBody().refusal();
         }
     }
 
-    private static LoginException invalidBody() {
-        String reason = "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes";
-        return new LoginException(Status.BAD_REQUEST_400, reason, Value.NULL);
+    private static Failure invalidBody() {
+        return new Failure(
+                400,
+                "http/bad-request",
+                "the body is not a JSON object of at most " + LOGIN_REQUEST_BYTES.value() + " bytes");
     }
 
     /** The database that the body names. It must agree with the URL, if that names one. */

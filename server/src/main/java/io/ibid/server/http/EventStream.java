@@ -1,16 +1,13 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_WRITE_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.webserver.http.ServerResponse;
-import io.ibid.peer.runtime.thread.Watchdog;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -33,21 +30,17 @@ public final class EventStream {
         response.header(HeaderNames.create("X-Accel-Buffering"), "no"); // nginx would hold events back
         response.header(HeaderValues.CONNECTION_CLOSE);
         this.response = response;
-        out = new TimedOutput(response.outputStream());
+        out = new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS);
     }
 
     public void send(Answer answer) {
-        out.write(DATA);
-        out.write(answer.head(Format.JSON));
+        write(DATA);
+        write(answer.head(Format.JSON));
         Spool rows = answer.rows();
         if (rows != null) {
-            try {
-                rows.sendTo(out);
-            } catch (IOException e) {
-                throw new CloseConnectionException("cannot read a buffered event", e);
-            }
+            transmit(() -> rows.sendTo(out));
         }
-        answer.tail(Format.JSON, out::write);
+        answer.tail(Format.JSON, this::write);
         finish(END_OF_EVENT);
     }
 
@@ -57,8 +50,8 @@ public final class EventStream {
     }
 
     private void finish(byte[] last) {
-        out.write(last);
-        out.flush();
+        write(last);
+        transmit(out::flush);
         lastSentNs = System.nanoTime();
     }
 
@@ -68,55 +61,19 @@ public final class EventStream {
 
     /** Sends the last chunk. The web server would send it only after the handler, and by then the connection is closed. */
     public void end() {
-        out.close();
-        TimedOutput.timed(((RoutingResponse) response)::commit);
+        transmit(out::close);
+        transmit(() -> out.timed(((RoutingResponse) response)::commit));
     }
 
-    /** A socket has no write timeout, so a timer interrupts a blocked write, which closes the connection. */
-    private static final class TimedOutput extends OutputStream {
-        private final OutputStream socket;
+    private void write(byte[] bytes) {
+        transmit(() -> out.write(bytes));
+    }
 
-        private interface Operation {
-            void run() throws IOException;
-        }
-
-        TimedOutput(OutputStream socket) {
-            this.socket = socket;
-        }
-
-        @Override
-        public void write(int b) {
-            timed(() -> socket.write(b));
-        }
-
-        @Override
-        public void write(byte[] bytes) {
-            write(bytes, 0, bytes.length);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            if (length > 0) { // an empty chunk would end the response
-                timed(() -> socket.write(bytes, offset, length));
-            }
-        }
-
-        @Override
-        public void flush() {
-            timed(socket::flush);
-        }
-
-        @Override
-        public void close() {
-            timed(socket::close);
-        }
-
-        private static void timed(Operation operation) {
-            try (Watchdog ignored = new Watchdog(HTTP_OBSERVE_WRITE_TIMEOUT_MS, Thread.currentThread()::interrupt)) {
-                operation.run();
-            } catch (IOException | UncheckedIOException e) {
-                throw new CloseConnectionException("the client closed the connection or stopped reading", e);
-            }
+    private static void transmit(TimedOutput.Operation operation) {
+        try {
+            operation.run();
+        } catch (IOException e) {
+            throw new CloseConnectionException("cannot send an event", e);
         }
     }
 }

@@ -14,24 +14,25 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the web server inflate request bodies with {@code Content-Encoding: gzip}. Handlers read the inflated bytes, so their limits apply
- * to those. Responses are left to {@link Gzip}: the web server would compress event streams and ranges too.
+ * Makes the web server accept request bodies with {@code Content-Encoding: gzip}, and pass them on as they are. Only a handler that reads a
+ * body inflates it, so a refused request costs no more than its compressed bytes. Responses are left to {@link Gzip}: the web server would
+ * compress event streams and ranges too.
  */
 final class GzipDecoding implements ContentEncoding {
     static final Set<String> NAMES = Set.of("gzip", "x-gzip");
 
     private static final int BUFFER_BYTES = 16 << 10;
 
-    private final Limits limits;
+    private GzipDecoding() {}
 
-    private GzipDecoding(Limits limits) {
-        this.limits = limits;
+    static InputStream inflating(InputStream compressed) {
+        return new Inflating(compressed);
     }
 
-    static ContentEncodingContext context(Limits limits) {
+    static ContentEncodingContext context() {
         return ContentEncodingContext.builder()
                 .contentEncodingsDiscoverServices(false)
-                .addContentEncoding(new GzipDecoding(limits))
+                .addContentEncoding(new GzipDecoding())
                 .build();
     }
 
@@ -52,8 +53,7 @@ final class GzipDecoding implements ContentEncoding {
 
     @Override
     public ContentDecoder decoder() {
-        return compressed -> new BoundedStream(
-                new Inflating(ChunkLimit.guard(compressed)), limits.payloadBytes(), limits::bodyTooLarge);
+        return ContentDecoder.NO_OP;
     }
 
     @Override
@@ -71,7 +71,7 @@ final class GzipDecoding implements ContentEncoding {
         return "gzip";
     }
 
-    /** Reads the gzip header with the first read, to which the read timeout applies, and reads the body to its very end. */
+    /** Reads the body to its very end, and refuses damaged data with 400. */
     private static final class Inflating extends InputStream {
         private final InputStream compressed;
         private @Nullable InputStream inflated;

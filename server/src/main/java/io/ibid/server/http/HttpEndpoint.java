@@ -63,7 +63,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 // A guard for a single huge chunk only; what is above our own limit gets a better answer from
                 // RequestBody.
                 .maxPayloadSize(limits.payloadBytes().value())
-                .contentEncoding(GzipDecoding.context(limits))
+                .contentEncoding(GzipDecoding.context())
                 // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)

@@ -103,9 +103,7 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
 
     @Override
     public void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
-        // GzipDecoding guards a compressed body, beneath this filter.
-        boolean isCompressed = request.headers().contains(HeaderNames.CONTENT_ENCODING);
-        request.streamFilter(in -> new Body(isCompressed ? in : ChunkLimit.guard(in)));
+        request.streamFilter(in -> new Body(ChunkLimit.guard(in)));
         chain.proceed();
     }
 

@@ -53,7 +53,10 @@ public final class RequestBody {
                 throw tooLarge.get().refusal();
             }
             ChunkLimit.expect(limit.value());
-            return reader.read(new BoundedStream(in, limit, tooLarge));
+            InputStream body = new BoundedStream(in, limit, tooLarge);
+            boolean isCompressed =
+                    request.content().hasEntity() && request.headers().contains(HeaderNames.CONTENT_ENCODING);
+            return reader.read(isCompressed ? new BoundedStream(GzipDecoding.inflating(body), limit, tooLarge) : body);
         } catch (Refusal | IbidException e) {
             request.context().register(new Unread(in));
             throw closing(Failure.of(e, Deadline.ofRequest()));
@@ -70,7 +73,7 @@ public final class RequestBody {
     }
 
     /** A refusal after which the connection is closed, because the rest of the body is not read. */
-    public static Refusal closing(Failure failure) {
+    private static Refusal closing(Failure failure) {
         return failure.with(HeaderNames.CONNECTION.defaultCase(), "close").refusal();
     }
 

@@ -1,5 +1,8 @@
 package io.ibid.server.routing;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
+
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -22,6 +25,7 @@ import io.ibid.server.http.Limits;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.Spool;
+import io.ibid.server.http.TimedOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -239,7 +243,7 @@ public final class Exchange {
                     && Gzip.isAccepted(
                             request.headers().value(HeaderNames.ACCEPT_ENCODING).orElse(null))) {
                 response.header(HeaderNames.CONTENT_ENCODING, "gzip");
-                stream(status, contentType, out -> {
+                stream(status, contentType, length, out -> {
                     try (OutputStream compressed = Gzip.compressing(out)) {
                         body.writeTo(compressed);
                     }
@@ -253,17 +257,17 @@ public final class Exchange {
     /** Sends a body of exactly this length, or only the length for HEAD. */
     public void sendUncompressed(int status, String contentType, long length, BodyWriter body) {
         response.contentLength(length);
-        stream(status, contentType, body);
+        stream(status, contentType, length, body);
     }
 
     /** A failure after the first byte can only be reported by closing the connection. */
-    private void stream(int status, String contentType, BodyWriter body) {
+    private void stream(int status, String contentType, long length, BodyWriter body) {
         begin(status, contentType);
         if (isHead()) {
             response.send();
             return;
         }
-        try (OutputStream out = response.outputStream()) {
+        try (OutputStream out = output(length)) {
             body.writeTo(out);
         } catch (IOException | UncheckedIOException e) {
             throw new CloseConnectionException("the client closed the connection", e);
@@ -271,6 +275,13 @@ public final class Exchange {
             LOG.error("Cannot finish the response to {}: {}", request.path().rawPath(), e.getMessage());
             throw new CloseConnectionException("the response is incomplete", e);
         }
+    }
+
+    /** A long body holds a file while it is sent, so its client must keep reading. A short one is spared the cost of the timers. */
+    private OutputStream output(long length) {
+        return length > HTTP_SPOOL_MEMORY_BYTES.value()
+                ? new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS)
+                : response.outputStream();
     }
 
     /** Sends a failure in the body of the route. */

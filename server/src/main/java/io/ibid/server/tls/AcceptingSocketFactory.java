@@ -2,6 +2,7 @@ package io.ibid.server.tls;
 
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
+import io.ibid.peer.runtime.thread.Watchdog;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -42,33 +41,18 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     /** Closing the result always closes the connection: otherwise TLS 1.2 would wait for the client's {@code close_notify}. */
     @Override
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
-        Runnable cancelTimeout = closeAfterTimeout(plain);
+        Watchdog timeout = new Watchdog(HTTPS_HANDSHAKE_MS, () -> close(plain));
         int first = plain.getInputStream().read();
         if (first != HANDSHAKE_RECORD) {
-            try {
+            try (timeout) {
                 throw first < 0 ? new EOFException("closed before the TLS handshake") : rejectPlainHttp(plain);
-            } finally {
-                cancelTimeout.run();
             }
         }
         SSLSocket secured = (SSLSocket)
                 current().createSocket(plain, new ByteArrayInputStream(new byte[] {HANDSHAKE_RECORD}), true);
         secured.setEnabledProtocols(PROTOCOLS);
-        secured.addHandshakeCompletedListener(completed -> cancelTimeout.run());
+        secured.addHandshakeCompletedListener(completed -> timeout.close());
         return secured;
-    }
-
-    /** Returns the action that cancels the timeout. */
-    private static Runnable closeAfterTimeout(Socket plain) {
-        CompletableFuture<Boolean> isLate = new CompletableFuture<>();
-        var unused = isLate.completeOnTimeout(true, HTTPS_HANDSHAKE_MS.startTimer(), TimeUnit.MILLISECONDS)
-                .thenAccept(late -> {
-                    if (late) {
-                        HTTPS_HANDSHAKE_MS.expired();
-                        close(plain);
-                    }
-                });
-        return () -> isLate.complete(false);
     }
 
     private static void close(Socket plain) {

@@ -1,9 +1,9 @@
 package io.ibid.server.admin;
 
-import io.ibid.core.env.Logs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;

@@ -221,9 +221,15 @@ final class KeysTest {
     @Test
     void a_key_can_stand_for_its_name_and_is_never_quoted() {
         String key = create("'name': 'leaked', 'role': 'read'");
-        assertThat(outcome(server.call("DELETE", "/api/v5/keys/" + key, null))).startsWith("200").contains("leaked");
+        assertThat(outcome(server.call("DELETE", "/api/v5/keys/" + key, null)))
+                .startsWith("200")
+                .contains("leaked");
         assertThat(run(key, SELECT)).startsWith("401");
-        assertThat(outcome(server.call("DELETE", "/api/v5/keys/" + key, null))).startsWith("404").doesNotContain(key);
-        assertThat(server.call("GET", "/api/v5/audit", null).body()).contains("leaked").doesNotContain(key);
+        assertThat(outcome(server.call("DELETE", "/api/v5/keys/" + key, null)))
+                .startsWith("404")
+                .doesNotContain(key);
+        assertThat(server.call("GET", "/api/v5/audit", null).body())
+                .contains("leaked")
+                .doesNotContain(key);
     }
 }

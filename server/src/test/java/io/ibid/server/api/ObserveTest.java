@@ -2,16 +2,19 @@ package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_WRITE_TIMEOUT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
 import io.ibid.server.Events;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
+import io.ibid.server.TestServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,13 +102,13 @@ public class ObserveTest {
                 .with(HTTP_OBSERVE_STREAMS, 1)
                 .with(HTTP_OBSERVE_BODY_BYTES, 200)
                 .with(HTTP_OBSERVE_HEARTBEAT_MS, 750)
-                .with(HTTP_OBSERVE_WRITE_TIMEOUT_MS, 1_000);
+                .with(HTTP_WRITE_TIMEOUT_MS, 1_000);
         try (Tuning.Scope scope = tuning.install();
                 RealServer server = new RealServer(directory)) {
             try (Events tooLong = new Events(server, KEY, COUNT + " ".repeat(200))) {
                 assertThat(tooLong.response.statusCode()).isEqualTo(413);
             }
-            try (Events only = awaitStream(server);
+            try (Events only = awaitStream(server, KEY);
                     Events refused = new Events(server, KEY, COUNT)) {
                 assertThat(refused.response.statusCode()).isEqualTo(503);
                 assertThat(only.next("items")).isEqualTo("[{'n':0}]");
@@ -118,7 +121,7 @@ public class ObserveTest {
             while (true) {
                 try (RawConnection stalled = new RawConnection(server.http.port())) {
                     if (stalled.send(request).read(12).equals("HTTP/1.1 200")) {
-                        awaitStream(server).close();
+                        awaitStream(server, KEY).close();
                         return;
                     }
                 }
@@ -127,10 +130,34 @@ public class ObserveTest {
         }
     }
 
+    /** Run by the test of the server's thresholds. */
+    public static void aRestrictedKeyHasAQuota(Path directory, Tuning production) throws Exception {
+        try (Tuning.Scope scope =
+                        production.with(HTTP_OBSERVE_RESTRICTED_STREAMS, 1).install();
+                RealServer server = new RealServer(directory)) {
+            String north = restrictedKey(server, "north");
+            try (Events first = new Events(server, north, COUNT);
+                    Events second = new Events(server, north, COUNT);
+                    Events ofAnother = new Events(server, restrictedKey(server, "south"), COUNT)) {
+                assertThat(first.response.statusCode()).isEqualTo(200);
+                assertThat(second.response.statusCode()).isEqualTo(429);
+                assertThat(ofAnother.response.statusCode()).isEqualTo(200);
+            }
+            awaitStream(server, north).close();
+        }
+    }
+
+    private static String restrictedKey(RealServer server, String name) {
+        String request = "{'name': '" + name + "', 'role': 'read', 'permissions': {'read': {}}}";
+        return ((Value.Text) TestServer.envelope(server.call("POST", "/api/v5/keys", request))
+                        .get("key"))
+                .value();
+    }
+
     /** Opens a stream as soon as the previous one has been freed. */
-    private static Events awaitStream(RealServer server) throws Exception {
+    private static Events awaitStream(RealServer server, String key) throws Exception {
         while (true) {
-            Events events = new Events(server, KEY, COUNT);
+            Events events = new Events(server, key, COUNT);
             if (events.response.statusCode() == 200) {
                 return events;
             }

@@ -86,4 +86,12 @@ class RestrictedKeyTest {
                 .endsWith("\"remotePeers\":[]}");
         assertThat(status("/presence", north)).isEqualTo(401);
     }
+
+    @Test
+    void a_credential_without_a_write_rule_cannot_upload() throws Exception {
+        String key = "{'name': 'screen', 'role': 'write', 'permissions': {'read': {'everything': true}}}";
+        HttpResponse<String> refused = upload(field(server.call("POST", "/api/v5/keys", key), "key"));
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.body()).contains("needs a write permission");
+    }
 }

@@ -1,8 +1,10 @@
 package io.ibid.server.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -114,6 +116,33 @@ public class GzipTest {
         for (byte[] body :
                 new byte[][] {echo(1).getBytes(UTF_8), Arrays.copyOf(whole, whole.length - 3), wrongChecksum}) {
             assertThat(postCompressed(body)).startsWith("400").contains("cannot inflate the gzip body");
+        }
+    }
+
+    @Test
+    void the_body_of_a_request_without_a_key_is_skipped_and_not_inflated() throws Exception {
+        try (RawConnection connection = new RawConnection(server.http.port())) {
+            connection.send(
+                    "POST /execute HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip\r\nContent-Length: 7\r\n\r\nno gzip");
+            assertThat(connection.response()).startsWith("HTTP/1.1 401 ");
+            assertThat(connection
+                            .send("GET /health HTTP/1.1\r\nHost: a\r\n\r\n")
+                            .response())
+                    .startsWith("HTTP/1.1 200 ");
+        }
+    }
+
+    @Test
+    void a_login_is_read_like_any_other_body() throws Exception {
+        String login = "POST /_ditto/auth/login HTTP/1.1\r\nHost: a\r\n";
+        String compressed = new String(gzip("{\"databaseID\":\"demo\"}"), ISO_8859_1);
+        try (RawConnection connection = new RawConnection(server.http.port())) {
+            connection.send(login + "Content-Encoding: gzip\r\nContent-Length: " + compressed.length() + "\r\n\r\n"
+                    + compressed);
+            assertThat(connection.response()).contains("peerKey is missing");
+            assertThat(connection.send(login + "\r\n").response()).startsWith("HTTP/1.1 400 ");
+            connection.send(login + "Transfer-Encoding: chunked\r\n\r\n2\r\n{}broken\r\n");
+            assertThat(connection.response()).startsWith("HTTP/1.1 400 ");
         }
     }
 }

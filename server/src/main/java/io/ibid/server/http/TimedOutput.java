@@ -1,0 +1,62 @@
+package io.ibid.server.http;
+
+import io.helidon.webserver.CloseConnectionException;
+import io.ibid.core.threshold.Threshold;
+import io.ibid.peer.runtime.thread.Watchdog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * The body of a response, with a write timeout. A socket has none, so a timer interrupts a blocked write, which closes the connection.
+ * Every failure of the connection is an {@link IOException}.
+ */
+public final class TimedOutput extends OutputStream {
+    interface Operation {
+        void run() throws IOException;
+    }
+
+    private final OutputStream body;
+    private final Threshold timeoutMs;
+
+    public TimedOutput(OutputStream body, Threshold timeoutMs) {
+        this.body = body;
+        this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public void write(int octet) throws IOException {
+        timed(() -> body.write(octet));
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (length > 0) { // an empty chunk would end the response
+            timed(() -> body.write(bytes, offset, length));
+        }
+    }
+
+    @Override
+    public void flush() throws IOException {
+        timed(body::flush);
+    }
+
+    @Override
+    public void close() throws IOException {
+        timed(body::close);
+    }
+
+    void timed(Operation operation) throws IOException {
+        Watchdog watchdog = new Watchdog(timeoutMs, Thread.currentThread()::interrupt);
+        try (watchdog) {
+            operation.run();
+        } catch (IOException | UncheckedIOException | CloseConnectionException e) {
+            Thread.interrupted(); // the interrupt would close the next file channel that this thread uses
+            throw new IOException(
+                    watchdog.hasExpired()
+                            ? "the client has read nothing for " + timeoutMs.value() / 1000 + " s"
+                            : "the connection was closed",
+                    e);
+        }
+    }
+}
