@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.core.auth.Permissions;
@@ -14,7 +15,7 @@ import java.nio.file.Path;
 /** Reads the JSON of permissions, or of a template for them, from the file that an option names. */
 final class PermissionsFile {
     /** Leaves room for indentation. */
-    private static final int BYTES_MAX = 16 * Permissions.JSON_BYTES_MAX;
+    private static final int BYTES_MAX = 16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
 
     private PermissionsFile() {}
 
@@ -24,7 +25,7 @@ final class PermissionsFile {
             byte[] json = in.readNBytes(BYTES_MAX + 1);
             if (json.length > BYTES_MAX) {
                 throw CommandFailure.failure(
-                        subject + " is too large; permissions may take " + Permissions.JSON_BYTES_MAX + " bytes");
+                        subject + " is too large; permissions may take " + LoginThreshold.PERMISSIONS_BYTES.value() + " bytes");
             }
             if (Json.parse(json) instanceof Value.Struct rules) {
                 return rules;

@@ -1,5 +1,6 @@
 package io.ibid.core.auth;
 
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.DocumentAccess;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Permissions implements DocumentAccess {
-    /** The largest JSON text of permissions. */
-    public static final int JSON_BYTES_MAX = 64 << 10;
+    
 
     /** Reads and writes everything, and may run remote queries. */
     public static final Permissions ALL = parse("""
@@ -54,8 +54,8 @@ public final class Permissions implements DocumentAccess {
      */
     public static Permissions parse(Value.Struct value) {
         int bytes = Json.write(value).getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > JSON_BYTES_MAX) {
-            throw invalid("their JSON has " + bytes + " bytes, and the limit is " + JSON_BYTES_MAX
+        if (LoginThreshold.PERMISSIONS_BYTES.isExceededBy(bytes)) {
+            throw invalid("their JSON has " + bytes + " bytes, and the limit is " + LoginThreshold.PERMISSIONS_BYTES.value()
                     + "; use fewer or shorter rules");
         }
         return new Permissions(value);

@@ -1,5 +1,6 @@
 package io.ibid.core.auth;
 
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
@@ -21,8 +22,7 @@ import java.util.function.UnaryOperator;
  * <p>The filter is a DQL condition over {@code userID} and {@code identityServiceMetadata}.
  */
 public final class Revocation {
-    /** The largest encoding. */
-    public static final int BYTES_MAX = 8 << 10;
+    
 
     /** The length of an {@link #id} in bytes. */
     public static final int ID_BYTES = 16;
@@ -47,10 +47,10 @@ public final class Revocation {
         ByteWriter out = new ByteWriter().text(DOMAIN).text(filter);
         Cbor.write(out, args);
         this.signed = out.text(reason).varint(createdAtMs).toByteArray();
-        if (signed.length + Signatures.BYTES > BYTES_MAX) {
+        if (LoginThreshold.REVOCATION_BYTES.isExceededBy((long) signed.length + Signatures.BYTES)) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "invalid revocation: filter, args and reason exceed " + BYTES_MAX
+                    "invalid revocation: filter, args and reason exceed " + LoginThreshold.REVOCATION_BYTES.value()
                             + " bytes; split it into several");
         }
         try {

@@ -1,7 +1,11 @@
 package io.ibid.core.threshold;
 
-/** Thresholds of the server's side of a login. */
+/** Thresholds of the server's side of a login, and of what it issues. */
 public enum LoginThreshold implements Threshold {
+    /** Size of the JSON text of permissions. */
+    PERMISSIONS_BYTES(Range.limit(64 << 10)),
+    /** Size of one encoded revocation. */
+    REVOCATION_BYTES(Range.limit(8 << 10)),
     /** Used challenges that are remembered until they expire; beyond it the oldest is dropped. */
     LOGIN_USED_CHALLENGES(Range.limit(100_000)),
     /** Size of a database's device tokens that are kept after an HTTP request, so that the next one need not verify them again. */

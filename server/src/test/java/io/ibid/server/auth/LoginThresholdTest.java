@@ -9,6 +9,10 @@ import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.env.Signatures;
+import io.ibid.core.value.Value;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
@@ -35,6 +39,7 @@ final class LoginThresholdTest {
         furtherRequestsWaitForASlot();
         keysOutliveAnOutageForAWhile();
         usedChallengesAndVerifiedTokensAreBounded();
+        permissionsAndRevocationsAreBounded();
         assertThat(coverage.gaps(LoginThreshold.values())).isEmpty();
     }
 
@@ -122,5 +127,22 @@ final class LoginThresholdTest {
                 assertThat(tokens.verifyCached(tokens.sign(token))).isEqualTo(token);
             }
         }
+    }
+
+    private void permissionsAndRevocationsAreBounded() {
+        try (Tuning.Scope scope = production.install()) {
+            assertThat(permissionsWithId("x".repeat(65_000)).mayReadSome("a")).isTrue();
+            assertThatThrownBy(() -> permissionsWithId("x".repeat(65_536))).hasMessageContaining("the limit is 65536");
+            assertThat(revocationWithReason("x".repeat(8_000)).encode()).hasSizeBetween(8_000, 8_192);
+            assertThatThrownBy(() -> revocationWithReason("x".repeat(8_192))).hasMessageContaining("exceed 8192 bytes");
+        }
+    }
+
+    private static Permissions permissionsWithId(String id) {
+        return Permissions.parse("{\"read\":{\"queriesByCollection\":{\"a\":[\"_id == '" + id + "'\"]}}}");
+    }
+
+    private static Revocation revocationWithReason(String reason) {
+        return Revocation.create("true", Value.Struct.EMPTY, reason, 1, signed -> new byte[Signatures.BYTES]);
     }
 }
