@@ -162,14 +162,14 @@ final class SimulateCommand implements Callable<Integer> {
             }
             out.flush();
         });
+        if (broken == null && range[1] > range[0]) {
+            requireNoViolation(Worlds.logins(range[0]));
+            out.println("logins, expiry and revocation: no violations");
+        }
         boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_WORLDS - 1;
         if (mustHearAll) {
             Worlds.scenes(range[0], report -> {
-                if (report.violation() != null) {
-                    report.trace().forEach(out::println);
-                    report.syncState().forEach(out::println);
-                    throw CommandFailure.failure("a scenario violated an invariant: " + report);
-                }
+                requireNoViolation(report);
                 messages.addAll(report.messages());
             });
         }
@@ -179,6 +179,15 @@ final class SimulateCommand implements Callable<Integer> {
         }
         if (mustHearAll) {
             requireAll(messages);
+        }
+    }
+
+    private void requireNoViolation(World.Report scenario) {
+        if (scenario.violation() != null) {
+            PrintWriter out = spec.commandLine().getOut();
+            scenario.trace().forEach(out::println);
+            scenario.syncState().forEach(out::println);
+            throw CommandFailure.failure("a scenario violated an invariant: " + scenario);
         }
     }
 

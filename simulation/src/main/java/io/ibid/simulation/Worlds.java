@@ -1,5 +1,6 @@
 package io.ibid.simulation;
 
+import io.ibid.simulation.scenario.LoginScenario;
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import io.ibid.simulation.oracle.MessageLog;
@@ -75,6 +76,11 @@ public final class Worlds {
             each.accept(report);
             return report.violation() == null;
         });
+    }
+
+    /** Plays a device whose rights are narrowed, whose login expires, and whose login is revoked. */
+    public static World.Report logins(long seed) {
+        return World.run(LoginScenario.plan(seed));
     }
 
     /** What peers can say to each other and none of those said in these worlds. */

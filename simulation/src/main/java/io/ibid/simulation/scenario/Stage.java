@@ -113,8 +113,13 @@ public final class Stage {
 
     /** From its next start on the peer lets nobody read the document, and takes nobody's changes of it. */
     void lock(int number, String id) {
+        cluster.peers().get(number).guard(allBut(id));
+    }
+
+    /** Returns permissions for all documents but this one, which the oracles then expect nobody to receive. */
+    Permissions allBut(String id) {
         oracle.claims().locked(key(id));
-        cluster.peers().get(number).guard(SimulatedAuthority.allBut(key(id)));
+        return SimulatedAuthority.allBut(key(id));
     }
 
     /** The peer logs in with permissions to write the document, but not to read it. */
@@ -137,7 +142,38 @@ public final class Stage {
         cluster.trace(SimulatedPeer.ADDRESS + number, "login", permissions);
         cluster.peers()
                 .get(number)
-                .logIn(new Grant("user" + number, permissions, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+                .logIn(new Grant(user(number), permissions, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+    }
+
+    void logInAsServer(int number) {
+        cluster.peers().get(number).logIn(Grant.SERVER);
+    }
+
+    /** The running peer logs in for so long. Like a transport, it closes the links that showed its earlier login. */
+    void logInFor(int number, Permissions permissions, long lifetimeMs) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "login", lifetimeMs + " ms " + permissions);
+        SimulatedPeer.Process process = processOf(number);
+        long nowMs = process.wallMs();
+        cluster.peers()
+                .get(number)
+                .logIn(new Grant(user(number), permissions, Value.Struct.EMPTY, false, nowMs, nowMs + lifetimeMs));
+        process.database().sync().stop();
+        process.database().sync().start();
+    }
+
+    /** The server revokes the logins that the device has had until now. */
+    void revoke(int server, int device) {
+        cluster.trace(SimulatedPeer.ADDRESS + server, "revoke", user(device));
+        SimulatedPeer.Process process = processOf(server);
+        process.database().revocations().add(SimulatedAuthority.revoke(user(device), process.wallMs()), failure -> {
+            if (failure != null) {
+                throw new AssertionError("the revocation was not stored", failure);
+            }
+        });
+    }
+
+    private static String user(int number) {
+        return "user" + number;
     }
 
     void requireUnseen(int number, String id) {

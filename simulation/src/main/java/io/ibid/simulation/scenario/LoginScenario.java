@@ -1,0 +1,75 @@
+package io.ibid.simulation.scenario;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.error.Ablation;
+import io.ibid.simulation.machine.Machine;
+import java.util.SplittableRandom;
+
+/**
+ * A device loses its rights in each of three ways: they are narrowed, its login expires, or its login is revoked. Neither the server nor the
+ * other device may send it what is written then, and it catches up after its next login. The seed decides the order and the restarts.
+ */
+public final class LoginScenario implements Scenario {
+    private static final int SERVER = 0;
+    private static final int RELAY = 1;
+    private static final int DEVICE = 2;
+    private static final long DAY_MS = 86_400_000;
+
+    /** Long enough for every peer to reconnect and catch up. */
+    private static final long SETTLE_MS = 20_000;
+
+    private enum Loss {
+        NARROWING,
+        EXPIRY,
+        REVOCATION
+    }
+
+    private final long seed;
+
+    private LoginScenario(long seed) {
+        this.seed = seed;
+    }
+
+    /** The clocks agree, because each peer judges expiry by its own. */
+    public static WorldPlan plan(long seed) {
+        return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), new LoginScenario(seed))
+                .with(Machine.quick(8 << 20, 1 << 20, 256 << 20));
+    }
+
+    @Override
+    public void play(Stage stage) {
+        SplittableRandom random = new SplittableRandom(seed);
+        stage.logInAsServer(SERVER);
+        stage.start(SERVER, RELAY, DEVICE);
+        stage.logInFor(RELAY, Permissions.ALL, DAY_MS);
+        stage.logInFor(DEVICE, Permissions.ALL, DAY_MS);
+        Loss[] losses = Loss.values();
+        int first = random.nextInt(losses.length);
+        for (int round = 0; round < losses.length; round++) {
+            String id = "round" + round;
+            lose(stage, losses[(first + round) % losses.length], id);
+            stage.run(SETTLE_MS);
+            if (random.nextBoolean()) {
+                int restarted = random.nextInt(3);
+                stage.stop(restarted);
+                stage.start(restarted);
+            }
+            int author = random.nextBoolean() ? SERVER : RELAY;
+            stage.put(author, id);
+            stage.run(SETTLE_MS);
+            stage.requireUnseen(DEVICE, id);
+
+            stage.logInFor(DEVICE, Permissions.ALL, DAY_MS);
+            stage.await(() -> stage.shows(DEVICE, id));
+            stage.requireSeen(DEVICE, id, author);
+        }
+    }
+
+    private static void lose(Stage stage, Loss loss, String id) {
+        switch (loss) {
+            case NARROWING -> stage.logInFor(DEVICE, stage.allBut(id), DAY_MS);
+            case EXPIRY -> stage.logInFor(DEVICE, Permissions.ALL, SETTLE_MS / 2);
+            case REVOCATION -> stage.revoke(SERVER, DEVICE);
+        }
+    }
+}
