@@ -1,9 +1,8 @@
 package io.ibid.cli;
 
-import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
-import io.ibid.core.auth.Permissions;
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -15,7 +14,8 @@ import java.nio.file.Path;
 /** Reads the JSON of permissions, or of a template for them, from the file that an option names. */
 final class PermissionsFile {
     /** Leaves room for indentation. */
-    private static final int BYTES_MAX = 16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
+    private static final int BYTES_MAX =
+            16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
 
     private PermissionsFile() {}
 
@@ -24,8 +24,8 @@ final class PermissionsFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] json = in.readNBytes(BYTES_MAX + 1);
             if (json.length > BYTES_MAX) {
-                throw CommandFailure.failure(
-                        subject + " is too large; permissions may take " + LoginThreshold.PERMISSIONS_BYTES.value() + " bytes");
+                throw CommandFailure.failure(subject + " is too large; permissions may take "
+                        + LoginThreshold.PERMISSIONS_BYTES.value() + " bytes");
             }
             if (Json.parse(json) instanceof Value.Struct rules) {
                 return rules;

@@ -1,10 +1,10 @@
 package io.ibid.simulation;
 
-import io.ibid.simulation.scenario.LoginScenario;
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.scenario.Bias;
+import io.ibid.simulation.scenario.LoginScenario;
 import io.ibid.simulation.scenario.ResetScenarios;
 import io.ibid.simulation.scenario.Scenarios;
 import io.ibid.simulation.scenario.WorldPlan;

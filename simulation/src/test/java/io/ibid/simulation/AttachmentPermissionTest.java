@@ -14,6 +14,10 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -104,6 +108,37 @@ class AttachmentPermissionTest {
         assertThat(gets(server, logo)).isTrue();
         share(shops.device(Shops.of("b"), server), "b/logo", 100);
         assertThat(gets(shops.device(Shops.of("b"), server), logo)).isTrue();
+    }
+
+    @Test
+    void a_content_that_the_server_has_from_another_shop_is_confirmed_through_a_relay() {
+        Content logo = share(server, "b/logo", 100);
+        SimulatedPeer relay = shops.device(Shops.of("a"), server);
+        share(shops.device(Shops.of("a"), relay), "a/logo", 100);
+
+        assertThat(gets(shops.device(Shops.of("a"), server), logo)).isTrue();
+    }
+
+    @Test
+    void a_token_that_an_eviction_stub_brings_back_is_not_confirmed() {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(StoreThreshold.CROWDED_DOCUMENT_ACTORS, 1)
+                .install()) {
+            // A store keeps copies in stubs only once it has synced with a remote peer.
+            shops.put(shops.device(Shops.of("c"), server), "c/1", "any");
+            Content photo = share(server, "a/1", 100);
+            for (int i = 0; i < 3; i++) {
+                insertAs(Shops.of("b"), "b/1", photo);
+                lab.write(server, t -> Lab.evict(t, PHOTOS, "b/1"));
+            }
+            shops.put(server, "b/1", "rewritten by an administrator");
+
+            try (Published now = Lab.process(server).database().published()) {
+                assertThat(now.refersTo(new DocumentKey(PHOTOS, DocumentId.of(Value.of("b/1"))), photo.id()))
+                        .isTrue();
+            }
+            assertThat(mayDownload(Shops.of("b"), photo)).isFalse();
+        }
     }
 
     @Test

@@ -16,18 +16,27 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What logins, their expiry and their revocation do to sync. */
@@ -79,6 +88,71 @@ class GrantTest {
                 .filteredOn(ReconStep.Open.class::isInstance)
                 .extracting(open -> ((ReconStep.Open) open).fingerprint().count())
                 .containsExactly(1L);
+    }
+
+    /** Collects the messages of this type that the peer sends from now on. */
+    private static <T extends Message> List<T> sentBy(SimulatedPeer peer, Class<T> type) {
+        List<T> sent = new ArrayList<>();
+        Lab.process(peer).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                if (type.isInstance(message)) {
+                    sent.add(type.cast(message));
+                }
+                return message;
+            }
+        });
+        return sent;
+    }
+
+    @Test
+    void a_response_to_held_covers_only_what_the_sender_may_read_or_write() {
+        SimulatedPeer office = lab.peer(false);
+        shops.logIn(office, Permissions.ALL);
+        lab.start(office, List.of(), "SELECT * FROM photos WHERE text = 'open'");
+        SimulatedPeer till = shops.device(Shops.of("a"), office);
+        shops.put(till, "a/1", "open");
+        shops.put(office, "b/1", "open");
+        shops.put(office, "b/2", "open");
+        lab.run(2_000);
+        Lab.process(till).database().sync().stop();
+        shops.put(till, "a/1", "done");
+        List<Message.Held> responses = sentBy(office, Message.Held.class);
+        Lab.process(till).database().sync().start();
+        lab.run(2_000);
+
+        assertThat(text(office, "a/1")).isEqualTo("done");
+        assertThat(responses.stream().map(Message.Held::step))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        HeldStep.Filter.class,
+                        filter -> assertThat(filter.held().size()).isOne());
+    }
+
+    @Test
+    void refusing_a_document_of_another_shop_does_not_reveal_that_it_exists() {
+        shops.put(server, "a/1", "own");
+        shops.put(server, "b/1", "secret");
+        List<Message.Refusal> refusals = Stream.of("a/1", "b/1")
+                .map(id -> new DocumentKey(PHOTOS, DocumentId.of(Value.of(id))))
+                .map(key -> new Message.Refusal(key, SetAsideReason.PERMISSION, 0))
+                .toList();
+        List<Message.SetAside> notices = sentBy(server, Message.SetAside.class);
+        SimulatedPeer device = shops.device(Shops.of("a"));
+        Lab.process(device).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                if (message instanceof Message.Ack) {
+                    session.send(new Message.Refused(1, false, refusals));
+                }
+                return message;
+            }
+        });
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(1_000);
+
+        assertThat(notices.stream().flatMap(notice -> notice.documents().stream()))
+                .containsOnly(refusals.getFirst().key());
     }
 
     @Test
@@ -161,6 +235,47 @@ class GrantTest {
         assertThat(Lab.knows(device, PHOTOS, "a/2")).isFalse();
         assertThat(Lab.knows(server, PHOTOS, "a/2")).isTrue();
         assertThat(AttachmentLab.read(device, photo.id())).isNull();
+    }
+
+    private static void scopeDrafts(SimulatedPeer device, SyncScope scope) {
+        Lab.process(device).restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", scope))));
+    }
+
+    @Test
+    void an_unreadable_document_whose_scope_opens_offline_stays_until_the_server_has_it() {
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        scopeDrafts(device, SyncScope.LOCAL_PEER_ONLY);
+        lab.write(device, t -> Lab.insert(t, "drafts", "1"));
+        shops.put(device, "a/1", "acknowledged after the draft");
+        lab.run(2_000);
+        Lab.process(device).database().sync().stop();
+        scopeDrafts(device, SyncScope.ALL_PEERS);
+        shops.put(device, "a/2", "offline");
+        lab.run(30_000);
+        assertThat(Lab.knows(device, "drafts", "1")).isTrue();
+
+        shops.logIn(device, Permissions.parse("{\"write\": {\"everything\": true}}"));
+        lab.run(30_000);
+        assertThat(Lab.knows(server, "drafts", "1")).isTrue();
+        assertThat(Lab.knows(device, "drafts", "1")).isFalse();
+    }
+
+    @Test
+    void local_and_refused_documents_are_not_scanned_again_after_every_commit() {
+        SimulatedPeer device = shops.device(Shops.of("a"), server);
+        scopeDrafts(device, SyncScope.LOCAL_PEER_ONLY);
+        lab.write(device, t -> Lab.insert(t, "drafts", "1"));
+        shops.put(device, "b/1", "refused");
+        lab.run(30_000);
+
+        // A scan asks this threshold at each forbidden document that it reads.
+        ThresholdCoverage coverage = new ThresholdCoverage();
+        try (Tuning.Scope scope = Tuning.production().recordingTo(coverage).install()) {
+            shops.put(device, "a/1", "new");
+            lab.run(30_000);
+        }
+        assertThat(coverage.gaps(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS))
+                .containsExactly("FORBIDDEN_EVICTION_DOCUMENTS was never asked");
     }
 
     @Test
@@ -301,6 +416,28 @@ class GrantTest {
         assertThat(text(victim, "a/1")).isEqualTo("fine");
         assertThat(Shops.revocations(server).list()).isEmpty();
         assertThat(Shops.lastError(server, forger)).contains("no trusted authority has signed");
+    }
+
+    @Test
+    void the_revocations_of_a_former_authority_do_not_hold_back_those_of_the_present_one() {
+        SimulatedPeer relay = shops.device(Shops.of("b"), server);
+        shops.revoke(relay, Revocation.create("true", Value.Struct.EMPTY, "", 1, signed -> new byte[Signatures.BYTES]));
+        SimulatedPeer till = shops.device(Shops.of("a"), relay);
+        SimulatedPeer stolen = shops.device(Shops.of("a"), till);
+        lab.run(2_000);
+        shops.revoke(stolen);
+        lab.run(500);
+
+        assertThat(Shops.lastError(stolen, till)).contains("the login was revoked");
+        assertThat(Shops.revocations(till).list()).hasSize(1);
+    }
+
+    @Test
+    void the_login_scenario_of_the_simulator_violates_no_invariant() {
+        for (int seed = 1; seed <= 3; seed++) {
+            World.Report report = Worlds.logins(seed);
+            assertThat(report.violation()).as(report.toString()).isNull();
+        }
     }
 
     /** The caller's tuning sets the limits: the list must hold five to twenty revocations. */

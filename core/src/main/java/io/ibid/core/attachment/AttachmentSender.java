@@ -2,6 +2,7 @@ package io.ibid.core.attachment;
 
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -100,7 +101,7 @@ final class AttachmentSender {
         wants.put(id, new Want(message.ttl(), message.reference(), isHere, now()));
         announce(id);
         if (verdict == Sharing.Verdict.UNCONFIRMED && isHere && message.reference() != null) {
-            fetches.confirm(id, message.reference());
+            fetches.sharing.confirm(new Reference(id, message.reference()), message.ttl());
         }
         if (message.ttl() > 0 && !isHere) {
             fetches.relay(id, message.ttl() - 1);

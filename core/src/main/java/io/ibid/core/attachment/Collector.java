@@ -127,10 +127,10 @@ final class Collector {
         }
     }
 
-    /** Forgets the content without the usual grace, unless it is held or a document refers to it. */
+    /** Forgets the content without the usual grace, unless it is held, a document refers to it, or collection is paused. */
     void discard(AttachmentId id) {
         BlobTable.Head head = inventory.table.head(id);
-        if (head != null && !isHeld(id)) {
+        if (head != null && !isHeld(id) && pauses == 0) {
             forget(new Candidate(id, head, false));
         }
     }

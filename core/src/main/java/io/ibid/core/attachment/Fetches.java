@@ -11,7 +11,6 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +33,7 @@ import org.slf4j.Logger;
 final class Fetches {
     private static final Logger LOG = Logs.of(Fetches.class);
 
-    private static final long TICK_MS = 1_000;
+    static final long TICK_MS = 1_000;
     private static final int TICKS_TO_ASK_AGAIN = 5;
 
     final Inventory inventory;
@@ -103,11 +102,6 @@ final class Fetches {
         if (want != null) {
             peer.want(want);
         }
-    }
-
-    /** Asks all remote peers to vouch for the document's reference to the content, if it is unconfirmed. */
-    void confirm(AttachmentId id, DocumentKey document) {
-        sharing.askToVouch(peers, id, document);
     }
 
     /** What is here of the content has changed. */

@@ -10,6 +10,7 @@ import io.ibid.core.store.image.References;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,8 @@ final class Sharing {
 
     /** Confirmed, while the removal of their marks is being written. */
     private final Set<Reference> confirming = new TreeSet<>();
+
+    private final Set<Reference> justAsked = new TreeSet<>();
 
     /** @param checksPermissions whether every remote peer must name the document in which it has found the token */
     Sharing(Fetches fetches, Supplier<Published> published, Writer writer, BooleanSupplier checksPermissions) {
@@ -123,12 +126,31 @@ final class Sharing {
         }
     }
 
-    void askToVouch(List<AttachmentPeer> peers, AttachmentId id, DocumentKey document) {
+    /**
+     * Seeks a confirmation of the reference through which a restricted peer wants a content that is here. The peer that sent the document may
+     * be a relay that has never needed the content, so it is sent a WANT: once it has fetched from the author, it can vouch.
+     */
+    void confirm(Reference reference, int ttl) {
         try (Published now = published.get()) {
-            if (!isConfirmed(now, id, document)) {
-                ask(peers, now, List.of(new Reference(id, document)));
+            if (isConfirmed(now, reference.id(), reference.document()) || !startAsking(reference)) {
+                return;
+            }
+            ask(fetches.peers(), now, List.of(reference));
+            StoreId origin = now.origin(reference.document());
+            for (AttachmentPeer peer : fetches.peers()) {
+                if (ttl > 0 && peer.link().storeId().equals(origin) && knows(peer.link(), now, reference.document())) {
+                    peer.send(new BlobMessage.Want(reference.id(), ttl - 1, reference.document()));
+                }
             }
         }
+    }
+
+    /** False if the remote peers were just asked. Otherwise each reader of a document would cause a message to every other. */
+    private boolean startAsking(Reference reference) {
+        if (justAsked.isEmpty()) {
+            fetches.inventory.env.timers().after(Fetches.TICK_MS, justAsked::clear);
+        }
+        return justAsked.add(reference);
     }
 
     /** Asks a remote peer that has just connected about all contents that are here. */

@@ -1,10 +1,10 @@
 package io.ibid.core.auth;
 
-import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
@@ -22,7 +22,6 @@ import java.util.function.UnaryOperator;
  * <p>The filter is a DQL condition over {@code userID} and {@code identityServiceMetadata}.
  */
 public final class Revocation {
-    
 
     /** The length of an {@link #id} in bytes. */
     public static final int ID_BYTES = 16;

@@ -17,13 +17,14 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.SetAsideList;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -101,6 +102,21 @@ final class ForbiddenDocuments {
 
     private record Positions(long head, long serverHas) {}
 
+    /**
+     * The local changes that a server's acknowledgement passes without the server having them. Safe on any thread.
+     *
+     * @param scopes those in force, and those under which the servers have acknowledged
+     */
+    private record Withheld(List<SyncScopes> scopes, List<SetAsideList> refused) {
+        boolean contains(ChangeEntry entry) {
+            DocumentKey key = entry.key();
+            return entry.origin() == null
+                    && (scopes.stream()
+                                    .anyMatch(each -> !each.of(key.collection()).admits(true))
+                            || refused.stream().anyMatch(list -> list.hasUnlisted() || list.contains(key)));
+        }
+    }
+
     /** What one scan has found. Filled off the loop. */
     private static final class Findings {
         /** Each with the commit of its last change. */
@@ -108,6 +124,7 @@ final class ForbiddenDocuments {
 
         private final SortedSet<AttachmentId> attachments = new TreeSet<>();
         private long cleanUpTo;
+        private long withheldAfter = Long.MAX_VALUE;
     }
 
     /** The scans under one set of permissions. They are frequent at first, because a server is about to acknowledge, and then back off. */
@@ -116,8 +133,14 @@ final class ForbiddenDocuments {
         private final long rulesSince;
         private long delayMs = FIRST_DELAY_MS;
 
-        /** No document that must go has its last change at or before this commit. */
+        /** No document that must go has its last change at or before this commit, unless it is withheld. */
         private long cleanUpTo;
+
+        /** Withheld documents may stay for ever, so they are scanned again only when this changes. */
+        private Withheld withheld = new Withheld(List.of(), List.of());
+
+        /** The withheld documents that scans have passed have their last changes after this commit. */
+        private long withheldAfter = Long.MAX_VALUE;
 
         /** The positions at the last scan that found nothing to evict. Until they move, another scan would find the same. */
         private @Nullable Positions idleAt;
@@ -136,53 +159,66 @@ final class ForbiddenDocuments {
             if (current != this) {
                 return;
             }
+            updateWithheld();
             Positions positions = new Positions(head(), database.sync().peers().serverHas());
             if (positions.equals(idleAt)) {
                 scheduleScan();
                 return;
             }
-            Predicate<ChangeEntry> isElsewhere = isElsewhere();
+
             Published published = database.published();
             Findings findings = new Findings();
-            env.offload().run(() -> scan(published, isElsewhere, findings), failure -> {
+            env.offload().run(() -> scan(published, positions.serverHas(), findings), failure -> {
                 published.close();
                 if (failure != null) {
                     retry(failure);
                 } else if (current == this) {
                     cleanUpTo = findings.cleanUpTo;
+                    withheldAfter = Math.min(withheldAfter, findings.withheldAfter);
                     idleAt = findings.evictable.isEmpty() ? positions : null;
                     evict(findings);
                 }
             });
         }
 
-        /** Returns whether a server, or the peer that a version came from, has all that is here of a document. Safe on any thread. */
-        private Predicate<ChangeEntry> isElsewhere() {
-            long serverHas = database.sync().peers().serverHas();
-            Predicate<DocumentKey> isRefused = database.sync().peers().refusedByServers();
-            SyncScopes scopes = database.sync().access().scopes();
-            return entry -> entry.commit() <= serverHas
-                    && (entry.origin() != null
-                            || (scopes.of(entry.key().collection()).admits(true) && !isRefused.test(entry.key())));
+        private void updateWithheld() {
+            Withheld now = new Withheld(
+                    database.sync().deliveries().scopesTowardServers(),
+                    database.sync().peers().refusedByServers());
+            if (!now.equals(withheld)) {
+                withheld = now;
+                cleanUpTo = Math.min(cleanUpTo, withheldAfter);
+                withheldAfter = Long.MAX_VALUE;
+                idleAt = null;
+            }
         }
 
         /** Runs off the loop. */
-        private void scan(Published published, Predicate<ChangeEntry> isElsewhere, Findings findings) {
+        private void scan(Published published, long serverHas, Findings findings) {
             findings.cleanUpTo = published.commitId();
             try (ChangeScan scan = published.changes(null, cleanUpTo, null)) {
                 for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                     Record record = entry.evicted() || mayStay(entry) ? null : published.record(entry.key());
                     if (record != null && record.isVisible(false)) {
-                        findings.cleanUpTo = Math.min(findings.cleanUpTo, entry.commit() - 1);
-                        if (isElsewhere.test(entry)) {
-                            findings.evictable.put(entry.key(), entry.commit());
-                            findings.attachments.addAll(References.of(record));
-                        }
+                        classify(entry, record, serverHas, findings);
                         if (StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(findings.evictable.size())) {
                             break;
                         }
                     }
                 }
+            }
+        }
+
+        /** A forbidden document can go once a server, or the peer that its version came from, has all that is here of it. */
+        private void classify(ChangeEntry entry, Record record, long serverHas, Findings findings) {
+            if (withheld.contains(entry)) {
+                findings.withheldAfter = Math.min(findings.withheldAfter, entry.commit() - 1);
+                return;
+            }
+            findings.cleanUpTo = Math.min(findings.cleanUpTo, entry.commit() - 1);
+            if (entry.commit() <= serverHas) {
+                findings.evictable.put(entry.key(), entry.commit());
+                findings.attachments.addAll(References.of(record));
             }
         }
 

@@ -30,8 +30,7 @@ final class RevocationPeer implements SideChannel.Handler {
         AWAITING_DIGEST,
         AWAITING_IDS,
         STREAMING,
-        /** The session has ended, or the remote peer has sent a revocation that is not genuine. Its frames are ignored. */
-        STOPPED
+        CLOSED
     }
 
     private final Revocations revocations;
@@ -57,7 +56,7 @@ final class RevocationPeer implements SideChannel.Handler {
     @Override
     public void received(byte[] frame) {
         ByteReader in = ChannelId.REVOCATIONS.body(frame);
-        while (in.remaining() > 0 && phase != Phase.STOPPED) {
+        while (in.remaining() > 0 && phase != Phase.CLOSED) {
             int type = in.u8();
             byte[] body = in.blob();
             switch (type) {
@@ -114,10 +113,9 @@ final class RevocationPeer implements SideChannel.Handler {
             unverified.subList(0, batch.size()).clear();
             batch.forEach(encoded -> unverifiedBytes -= encoded.length);
             if (invalid != null) {
-                link.reportFault("ignoring its revocations: " + invalid.getMessage());
-                phase = Phase.STOPPED;
-                unverified.clear();
-            } else if (!unverified.isEmpty()) {
+                link.reportFault("skipped a revocation: " + invalid.getMessage());
+            }
+            if (!unverified.isEmpty()) {
                 verify();
             }
         });
@@ -145,7 +143,7 @@ final class RevocationPeer implements SideChannel.Handler {
 
     @Override
     public void closed() {
-        phase = Phase.STOPPED;
+        phase = Phase.CLOSED;
         unsent.clear();
         revocations.disconnected(this);
     }

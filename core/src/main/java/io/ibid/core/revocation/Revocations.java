@@ -191,26 +191,36 @@ public final class Revocations implements SideChannel, SystemCollection {
     /**
      * Checks the signatures of a remote peer's revocations off the loop, and adds the genuine ones.
      *
-     * @param done called with null, or with the cause at the first that is not genuine
+     * @param done called with null, or with the cause for which one of them was skipped
      */
     void verifyAndAdd(List<byte[]> encodings, RevocationPeer source, Consumer<@Nullable Throwable> done) {
         List<PeerKey> trusted = authorities.get();
         List<Revocation> genuine = new ArrayList<>();
-        env.offload()
-                .run(
-                        () -> encodings.forEach(encoded -> collectIfNew(Revocation.decode(encoded), trusted, genuine)),
-                        invalid -> {
-                            if (!genuine.isEmpty()) {
-                                addAll(genuine, source, failure -> {
-                                    if (failure != null) {
-                                        log.error(
-                                                "A revocation from a remote peer was not stored: {}",
-                                                failure.getMessage());
-                                    }
-                                });
-                            }
-                            done.accept(invalid);
-                        });
+        env.offload().run(() -> collectGenuine(encodings, trusted, genuine), invalid -> {
+            if (!genuine.isEmpty()) {
+                addAll(genuine, source, failure -> {
+                    if (failure != null) {
+                        log.error("A revocation from a remote peer was not stored: {}", failure.getMessage());
+                    }
+                });
+            }
+            done.accept(invalid);
+        });
+    }
+
+    /** Throws only after it has checked all: an honest peer may still hold the revocations of its former authority. */
+    private void collectGenuine(List<byte[]> encodings, List<PeerKey> trusted, List<Revocation> genuine) {
+        IbidException invalid = null;
+        for (byte[] encoded : encodings) {
+            try {
+                collectIfNew(Revocation.decode(encoded), trusted, genuine);
+            } catch (IbidException e) {
+                invalid = e;
+            }
+        }
+        if (invalid != null) {
+            throw invalid;
+        }
     }
 
     private void collectIfNew(Revocation revocation, List<PeerKey> trusted, List<Revocation> genuine) {

@@ -9,14 +9,14 @@ import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Signatures;
-import io.ibid.core.value.Value;
-import io.ibid.core.auth.Grant;
 import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -115,6 +115,7 @@ public final class PeerProgress {
             // The peer was restored, and may have lost what its former store had.
             storeId = remote.storeId();
             acknowledged = 0;
+            delivered = 0;
             setSetAside(SetAside.NONE);
         }
         boolean isNewServer = remote.isServer() && !isServer;

@@ -28,7 +28,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -142,13 +141,12 @@ public final class PeerRegistry {
                 .orElse(0);
     }
 
-    /** Returns which documents a server has refused, or may have refused, as of now. The result is safe on any thread. */
-    public Predicate<DocumentKey> refusedByServers() {
-        List<SetAsideList> lists = byKey.values().stream()
+    /** Returns the documents that each server has refused, as of now. */
+    public List<SetAsideList> refusedByServers() {
+        return byKey.values().stream()
                 .filter(PeerProgress::isServer)
                 .map(peer -> peer.setAside().outgoing())
                 .toList();
-        return key -> lists.stream().anyMatch(list -> list.hasUnlisted() || list.contains(key));
     }
 
     /** @param deliveredUpTo the commit up to which all sessions have delivered everything */

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -114,6 +115,13 @@ public final class Deliveries implements DeliveryStatus {
         if (!isServer) {
             receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
         }
+    }
+
+    /** The scopes in force, and those under which each server has last acknowledged. A scope may have opened since. */
+    public List<SyncScopes> scopesTowardServers() {
+        Stream<SyncScopes> acknowledged =
+                receipts.values().stream().filter(Receipt::isServer).map(Receipt::scopes);
+        return Stream.concat(Stream.of(scopes), acknowledged).distinct().toList();
     }
 
     /** Drops the receipts that are older than this, except those of servers. */
