@@ -114,6 +114,9 @@ final class ShopsTest {
         await(sam, order(max, "south"));
 
         // Max's rights are narrowed to the south.
+        Map<String, ?> formerToken = orderWithPhoto(ann, "north", secret());
+        await(max, (String) formerToken.get("id"));
+        fetch(max, formerToken).get();
         Files.writeString(staff, Files.readString(staff).replace("[\"north\", \"south\"]", "[\"south\"]"));
         assertThat(max.getAuth()
                         .login("token-of-max", "staff")
@@ -126,10 +129,12 @@ final class ShopsTest {
         await(() -> operatorView().contains(afterNarrowing));
         String last = order(sam, "south");
         await(() -> operatorView().contains(last));
+        CompletableFuture<String> formerPhoto = fetch(max, formerToken);
 
         devicesSyncAndRevokeWithoutTheServer(ann);
 
         assertThat(byId.exceptionally(failure -> "").getNow("")).isEmpty();
+        assertThat(formerPhoto.exceptionally(failure -> "").getNow("")).isEmpty();
         sam.close();
         max.close();
         ann.close();
