@@ -38,7 +38,7 @@ public final class RealServer implements AutoCloseable {
         database = OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo"));
         try {
             http = Server.start(database, options);
-            database.sync().start(List.of(), List.of());
+            database.sync().start(List.of("127.0.0.1:0"), List.of());
         } catch (RuntimeException e) {
             database.close();
             throw e;

@@ -33,7 +33,6 @@ final class RemoteExecuteTest {
     @BeforeEach
     void open() throws Exception {
         server = new RealServer(directory.resolve("server"));
-        server.database.sync().start(List.of("127.0.0.1:0"), List.of());
         first = device("first");
         second = device("second");
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
