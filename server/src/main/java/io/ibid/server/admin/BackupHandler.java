@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.ServerThreshold.RUNNING_BACKUPS;
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -70,11 +71,8 @@ public final class BackupHandler {
     private static boolean hasOption(Exchange exchange, String name, String only) {
         String value = exchange.request().query().first(name).orElse(null);
         if (value != null && !value.equals(only)) {
-            throw new Failure(
-                            400,
-                            "http/bad-request",
-                            "the parameter " + name + " can only be " + only + ", not " + value)
-                    .refusal();
+            throw new IbidException(ErrorCode.VALIDATION,
+                            "the parameter " + name + " can only be " + only + ", not " + value);
         }
         return value != null;
     }
