@@ -40,6 +40,7 @@
     <assertj>3.27.7</assertj>
     <bouncycastle>1.84</bouncycastle>
     <mock-oauth2>6.0.2</mock-oauth2>
+    <networknt>2.0.8</networknt>
     <nimbus>10.6</nimbus>
     <bytebuddy>1.18.3</bytebuddy>
     <errorprone>2.49.0</errorprone>
@@ -49,7 +50,10 @@
     <mime4j>0.8.15</mime4j>
     <prometheus>1.10.0</prometheus>
     <helidon>4.5.0</helidon>
+    <httpcore>4.4.16</httpcore>
+    <httpmime>4.5.14</httpmime>
     <jackson>2.20.1</jackson>
+    <jakarta.annotation>3.0.0</jakarta.annotation>
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
     <jline>3.30.16</jline>
     <jmh>1.37</jmh>
@@ -58,6 +62,7 @@
     <logback>1.5.21</logback>
     <lz4>1.10.1</lz4>
     <nullaway>0.14.3</nullaway>
+    <openapi-generator>7.27.0</openapi-generator>
     <palantir>2.103.0</palantir>
     <picocli>4.7.7</picocli>
     <re2j>1.8</re2j>
@@ -125,6 +130,10 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus}</version></dependency>
       <dependency><groupId>no.nav.security</groupId><artifactId>mock-oauth2-server</artifactId><version>${mock-oauth2}</version></dependency>
+      <dependency>
+        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${networknt}</version>
+        <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${bytebuddy}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><version>${bytebuddy}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit}</version></dependency>

@@ -15,6 +15,7 @@ module ibid.server {
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.slf4j;
+    requires org.snakeyaml.engine;
 
     provides io.ibid.peer.runtime.HttpListener with
             io.ibid.server.HelidonHttpListener;

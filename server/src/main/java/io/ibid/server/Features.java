@@ -17,6 +17,7 @@ import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.LegacyHandler;
 import io.ibid.server.api.ObserveHandler;
+import io.ibid.server.api.OpenApiHandler;
 import io.ibid.server.api.PresenceHandler;
 import io.ibid.server.api.RemoteHandler;
 import io.ibid.server.api.ServedDatabase;
@@ -163,6 +164,9 @@ final class Features {
         routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
         routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
         routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, new AuditHandler(audit)::list));
+        for (String path : List.of("/openapi.json", "/api/v2/swagger.json", "/api/v4|v5/swagger.json")) {
+            routes.add(Route.server(GET, path, Role.NONE, OpenApiHandler::send));
+        }
     }
 
     /** The outermost filter comes first. */

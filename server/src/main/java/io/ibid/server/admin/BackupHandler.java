@@ -71,8 +71,8 @@ public final class BackupHandler {
     private static boolean hasOption(Exchange exchange, String name, String only) {
         String value = exchange.request().query().first(name).orElse(null);
         if (value != null && !value.equals(only)) {
-            throw new IbidException(ErrorCode.VALIDATION,
-                            "the parameter " + name + " can only be " + only + ", not " + value);
+            throw new IbidException(
+                    ErrorCode.VALIDATION, "the parameter " + name + " can only be " + only + ", not " + value);
         }
         return value != null;
     }

@@ -16,11 +16,11 @@ import java.security.interfaces.ECPublicKey;
 import java.util.Base64;
 
 /** A peer key that logs in over plain HTTP requests, so that a test sees statuses and bodies. */
-final class TestDevice {
+public final class TestDevice {
     final KeyPair keys;
-    final PeerKey peerKey;
+    public final PeerKey peerKey;
 
-    TestDevice() throws GeneralSecurityException {
+    public TestDevice() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         keys = generator.generateKeyPair();
@@ -31,7 +31,7 @@ final class TestDevice {
         return ((Value.Text) ((Value.Struct) Json.parse(response.body())).get(name)).value();
     }
 
-    String sign(String challenge) throws GeneralSecurityException {
+    public String sign(String challenge) throws GeneralSecurityException {
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(keys.getPrivate());
         signature.update(challenge.getBytes(StandardCharsets.US_ASCII));

@@ -1,0 +1,925 @@
+# Served as JSON at /openapi.json. OpenApiTest compares this file with the route table, and sends its examples to a server in the order
+# in which they stand here. `&name` labels a node, `*name` repeats it, and `<<: *name` copies its members.
+openapi: 3.0.3
+info:
+  title: Ibid HTTP API
+  version: '5'
+  license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0.txt'}
+  description: |
+    The API of `ibid serve` and `ibid peer --http`. Each operation names the least role that may call it in `x-role`:
+    `none`, `read`, `write`, `admin` or `operator`. A peer refuses the operations that have `x-server-only`.
+
+    Every GET also serves HEAD. A JSON body may be sent as `application/cbor` instead, and with `Content-Encoding: gzip`, except in a login.
+    Later versions may add fields to a response.
+servers:
+  - {url: /, description: 'The database that the first label of the host name names, or else the main one.'}
+  - {url: '/{database}', description: Any database of the server., variables: {database: {default: demo}}}
+security: [{key: []}]
+tags:
+  - {name: store, description: DQL statements.}
+  - {name: attachments, description: The contents that attachment tokens refer to.}
+  - {name: legacy, description: The routes that came before DQL.}
+  - {name: devices, description: 'Logins, sync and connected peers. An application that embeds a listener without sync has no logins.'}
+  - {name: keys, description: The API keys of a database.}
+  - {name: databases, description: The databases of a server.}
+  - {name: operations, description: 'Probes, metrics, backups and the audit log.'}
+  - {name: aliases, description: Further paths of the operations above.}
+
+paths:
+
+  # ---- store
+
+  /api/v5/store/execute:
+    post: &execute
+      operationId: execute
+      tags: [store]
+      summary: Run one DQL statement as one transaction
+      description: A mutation needs the role `write`, and an administrative statement `admin`.
+      x-role: read
+      parameters: &afterCommit [{$ref: '#/components/parameters/TransactionId'}]
+      requestBody:
+        required: true
+        content:
+          application/json: &statement
+            schema: {$ref: '#/components/schemas/Statement'}
+            examples:
+              insert:
+                value:
+                  statement: INSERT INTO cars DOCUMENTS (:car) ON ID CONFLICT DO UPDATE
+                  args: {car: {_id: c1, color: blue, kw: 90, owner: null}}
+              select:
+                value: {statement: 'SELECT * FROM cars WHERE kw > :kw', args: {kw: 80}}
+          application/cbor: *statement
+      responses:
+        '200':
+          description: The statement has run, and its writes are durable.
+          headers: &commit {X-DITTO-TXN-ID: {$ref: '#/components/headers/TransactionId'}}
+          content:
+            application/json: &result
+              schema: {$ref: '#/components/schemas/Result'}
+              example:
+                {transactionId: 1, queryType: select, items: [{_id: c1, color: blue}], mutatedDocumentIds: [], error: {}, warnings: [], totalWarningsCount: 0}
+            application/cbor: *result
+        <<: &statementErrors
+          '404': {$ref: '#/components/responses/NotFound'}
+          '408': {$ref: '#/components/responses/TimedOut'}
+          <<: &bodyErrors
+            '400': {$ref: '#/components/responses/Invalid'}
+            '413': {$ref: '#/components/responses/TooLarge'}
+            '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+            <<: &errors
+              '401': {$ref: '#/components/responses/Unauthorized'}
+              '429': {$ref: '#/components/responses/TooManyRequests'}
+              '503': {$ref: '#/components/responses/Unavailable'}
+              default: {$ref: '#/components/responses/Failed'}
+
+  /api/v5/store/observe:
+    post: &observe
+      operationId: observe
+      tags: [store]
+      summary: Stream the results of a SELECT as they change
+      x-role: read
+      parameters: *afterCommit
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Statement'}
+            example: {statement: SELECT * FROM cars}
+      responses:
+        '200':
+          description: >-
+            Server-sent events. The `data` of each is a whole `Result`: first the current one, then one after each change.
+            An event with an `error` is the last.
+          content:
+            text/event-stream: {schema: {type: string}, x-event-schema: {$ref: '#/components/schemas/Result'}}
+        <<: *statementErrors
+
+  # ---- attachments
+
+  /api/v5/attachments/upload:
+    post: &upload
+      operationId: uploadAttachment
+      tags: [attachments]
+      summary: Store the content of an attachment
+      description: 'The credential needs a write rule. Afterwards, put the token `{"id": …, "len": …, "metadata": {}}` into a document.'
+      x-role: write
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema: {type: object, required: [file], properties: {file: {type: string, format: binary}}}
+            example: {file: hello}
+          application/octet-stream: {schema: &bytes {type: string, format: binary}, example: hello}
+      responses:
+        '200': {description: The content is durable., content: {application/json: {schema: {$ref: '#/components/schemas/Attachment'}}}}
+        <<: *bodyErrors
+
+  /api/v5/attachments/{id}:
+    get: &download
+      operationId: downloadAttachment
+      tags: [attachments]
+      summary: Download an attachment, or a range of it
+      x-role: read
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, example: RUFdAkMfKkaMhMzamyWW5aoiLUw27PNfri8qI7FFu6c5lw}
+        - {name: Range, in: header, description: 'One range, such as `bytes=0-99`. Several give the whole content.', schema: {type: string}}
+        - {name: If-Range, in: header, description: '`Range` applies only if this is the `ETag`.', schema: {type: string}}
+        - {name: If-None-Match, in: header, description: An `ETag`., schema: {type: string}}
+      responses:
+        '200':
+          description: The whole content.
+          headers: &etag {ETag: {description: The id in quotes., required: true, schema: {type: string}}}
+          content: {application/octet-stream: {schema: *bytes}}
+        '206':
+          description: The range.
+          headers: {<<: *etag, Content-Range: {required: true, schema: {type: string}}}
+          content: {application/octet-stream: {schema: *bytes}}
+        '304': {description: '`If-None-Match` names this content.', headers: *etag}
+        '404':
+          description: '`store/attachment-not-found`: the content has not arrived here, or no document that the key may read refers to it.'
+          content: &failure
+            application/json: {schema: {$ref: '#/components/schemas/Failure'}}
+            application/cbor: {schema: {$ref: '#/components/schemas/Failure'}}
+        '416': {description: '`http/range-not-satisfiable`: the range begins after the end.', content: *failure}
+        <<: *errors
+
+  # ---- legacy
+
+  /api/v4/store/write:
+    post: &write
+      operationId: write
+      tags: [legacy]
+      summary: Upsert, update and remove documents in one transaction
+      x-role: write
+      parameters: *afterCommit
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/WriteRequest'}
+            example:
+              commands:
+                - {method: upsert, collection: cars, id: c2, value: {color: red, sold: 0}, valueTypeOverrides: {sold: counter}}
+                - {method: update, collection: cars, query: _id == $args.id, args: {id: c2}, commands: [{method: increment, path: sold, value: 1}]}
+                - {method: remove, collection: cars, query: "color == 'green'"}
+      responses:
+        '200':
+          description: All commands have run.
+          headers: *commit
+          content:
+            application/json: &written {schema: {$ref: '#/components/schemas/WriteResponse'}}
+            application/cbor: *written
+        '403':
+          description: The credential is valid, but may not write this.
+          content: &legacyFailure
+            application/json: {schema: {$ref: '#/components/schemas/LegacyFailure'}}
+            application/cbor: {schema: {$ref: '#/components/schemas/LegacyFailure'}}
+        <<: &legacyErrors
+          '400': {description: The body or its query is invalid., content: *legacyFailure}
+          '401': {description: The credential is missing or invalid., content: *legacyFailure}
+          default: {description: 'Any other failure, with the statuses of `execute`.', content: *legacyFailure}
+
+  /api/v4/store/find:
+    post: &find
+      operationId: find
+      tags: [legacy]
+      summary: List the documents that match a query
+      x-role: read
+      parameters: *afterCommit
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/FindRequest'}
+            example: {collection: cars, query: color == $args.color, args: {color: red}, sort: [{property: sold, direction: desc}], limit: 10}
+      responses:
+        '200':
+          description: The documents.
+          headers: *commit
+          content:
+            application/json: &found {schema: {$ref: '#/components/schemas/FindResponse'}}
+            application/cbor: *found
+        <<: *legacyErrors
+
+  /api/v4/store/findbyid:
+    post: &findById
+      operationId: findById
+      tags: [legacy]
+      summary: Read one document
+      x-role: read
+      parameters: *afterCommit
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/FindByIdRequest'}
+            examples:
+              withTypes: {value: {collection: cars, id: c2, serializedAs: latestValuesAndTypes}}
+              absent: {value: {collection: cars, id: {shop: north, number: 17}}}
+      responses:
+        '200':
+          description: The document, whether or not it exists.
+          headers: *commit
+          content:
+            application/json: &foundById {schema: {$ref: '#/components/schemas/FindByIdResponse'}}
+            application/cbor: *foundById
+        <<: *legacyErrors
+
+  /api/v4/store/count:
+    post: &count
+      operationId: count
+      tags: [legacy]
+      summary: Count the documents that match a query
+      x-role: read
+      parameters: *afterCommit
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CountRequest'}
+            example: {collection: cars, query: 'true'}
+      responses:
+        '200':
+          description: The count.
+          headers: *commit
+          content:
+            application/json: &counted {schema: {$ref: '#/components/schemas/CountResponse'}}
+            application/cbor: *counted
+        <<: *legacyErrors
+
+  # ---- devices
+
+  /_ditto/auth/cert:
+    get:
+      operationId: getChallenge
+      tags: [devices]
+      summary: Get the challenge for a login
+      x-role: none
+      security: []
+      responses:
+        '200': {description: The challenge., content: {application/json: {schema: {$ref: '#/components/schemas/Challenge'}}}}
+        default: &loginFailed
+          description: Any other failure.
+          content: &loginFailure {application/json: {schema: {$ref: '#/components/schemas/LoginFailure'}}}
+
+  /_ditto/auth/login:
+    post:
+      operationId: logIn
+      tags: [devices]
+      summary: Exchange a user's token for the credentials of a device
+      x-role: none
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LoginRequest'}
+            example: {databaseID: demo, provider: __playgroundProvider, token: secret, challenge: CHALLENGE, signature: SIGNATURE, peerKey: PEER_KEY}
+      responses:
+        '200': {description: The credentials., content: {application/json: {schema: {$ref: '#/components/schemas/LoginResponse'}}}}
+        '400': {description: 'The body is not a JSON object, or too long.', content: *loginFailure}
+        '401': {description: 'The token, the challenge or the signature is rejected, or there is no such database.', content: *loginFailure}
+        '404': {description: The URL names another database than the body., content: *loginFailure}
+        '503': {description: The provider could not decide. Try again., content: *loginFailure}
+        default: *loginFailed
+
+  /_ditto:
+    get:
+      operationId: sync
+      tags: [devices]
+      summary: Open the WebSocket of the sync protocol
+      description: The device presents the `jwt` of its login in its first message.
+      x-role: none
+      security: []
+      responses:
+        '101': {description: The WebSocket is open.}
+        '404': {description: 'The request is no WebSocket upgrade, or there is no such database.', content: *failure}
+
+  /presence:
+    get:
+      operationId: getPresence
+      tags: [devices]
+      summary: List the connected devices of a server, or the mesh of a peer
+      description: The credential must be allowed to read all documents.
+      x-role: read
+      responses:
+        '200': {description: The presence graph., content: {application/json: {schema: {$ref: '#/components/schemas/Presence'}}}}
+        <<: *errors
+
+  /api/v5/sync/remote_execute:
+    post: &remoteExecute
+      operationId: remoteExecute
+      tags: [devices]
+      summary: Run a SELECT on connected devices
+      description: Needs the role `admin`, or the permissions `remoteQuery` and `read.everything`. Devices respond only to a server that they have dialled.
+      x-role: read
+      x-server-only: true
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Statement'}
+            example: {statement: 'SYNC CONTEXT (PEERS WHERE isDittoServer = false) SELECT COUNT(*) AS n FROM cars'}
+      responses:
+        '200':
+          description: Every selected device has responded or failed.
+          content: &remoteResult {application/json: {schema: {$ref: '#/components/schemas/RemoteResult'}}}
+        '400': {description: The body or its statement is invalid., content: *remoteResult}
+        '401': {description: 'The credential is missing or invalid, or lacks the permissions.', content: *remoteResult}
+        default: {description: 'Any other failure, such as 503 while four remote queries are running.', content: *remoteResult}
+
+  /api/v5/auth/providers:
+    get:
+      operationId: listProviders
+      tags: [devices]
+      summary: List the identity providers
+      x-role: admin
+      responses:
+        '200': {description: 'The providers, without secrets.', content: {application/json: {schema: {$ref: '#/components/schemas/ProviderList'}}}}
+        <<: *errors
+
+  /api/v5/auth/revocations:
+    post: &revokeLogins
+      operationId: revokeLogins
+      tags: [devices]
+      summary: Revoke the earlier logins that match a filter
+      x-role: admin
+      x-server-only: true
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RevocationRequest'}
+            example: {filter: 'userID = :user', args: {user: ann}, reason: lost tablet}
+      responses:
+        '200':
+          description: The revocation is durable. It cannot be deleted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Revocation'}}}
+        <<: *bodyErrors
+    get: &listRevocations
+      operationId: listRevocations
+      tags: [devices]
+      summary: List the revocations
+      x-role: admin
+      responses:
+        '200': {description: The oldest comes first., content: {application/json: {schema: {$ref: '#/components/schemas/RevocationList'}}}}
+        <<: *errors
+
+  # ---- keys
+
+  /api/v5/keys:
+    post:
+      operationId: createKey
+      tags: [keys]
+      summary: Create an API key
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/KeyRequest'}
+            examples:
+              reports: {value: {name: reports, role: read, expires: 90d}}
+              restricted:
+                value: {name: north, role: write, expires: never, permissions: {read: {queriesByCollection: {orders: ["_id.shop == 'north'"]}}}}
+      responses:
+        '201': {description: Only this response has `key`., content: &apiKey {application/json: {schema: {$ref: '#/components/schemas/ApiKey'}}}}
+        '409': {description: '`http/conflict`: the name is taken, or the database has too many keys.', content: *failure}
+        <<: *bodyErrors
+    get:
+      operationId: listKeys
+      tags: [keys]
+      summary: List the API keys
+      x-role: admin
+      responses:
+        '200': {description: 'The keys, expired ones too.', content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyList'}}}}
+        <<: *errors
+
+  /api/v5/keys/{name}:
+    delete:
+      operationId: revokeKey
+      tags: [keys]
+      summary: Revoke an API key
+      x-role: admin
+      parameters: [{name: name, in: path, required: true, description: 'The name of the key, or the key itself.', schema: {type: string}, example: reports}]
+      responses:
+        '200': {description: The revoked key., content: *apiKey}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *errors
+
+  # ---- databases
+
+  /api/v5/databases:
+    post:
+      operationId: createDatabase
+      tags: [databases]
+      summary: Create a database
+      x-role: operator
+      x-server-only: true
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}, example: {id: shop}}
+      responses:
+        '201': {description: The database is served., content: &databaseName {application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}}}}
+        '409': {description: '`http/conflict`: the id or its folder is taken, or the server has too many databases.', content: *failure}
+        <<: *bodyErrors
+    get:
+      operationId: listDatabases
+      tags: [databases]
+      summary: List the databases
+      x-role: operator
+      responses:
+        '200': {description: The databases., content: {application/json: {schema: {$ref: '#/components/schemas/DatabaseList'}}}}
+        <<: *errors
+
+  /api/v5/databases/{id}:
+    delete:
+      operationId: dropDatabase
+      tags: [databases]
+      summary: Drop a database and delete its folder
+      x-role: operator
+      x-server-only: true
+      parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
+      responses:
+        '200': {description: The database is gone., content: *databaseName}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {description: '`http/conflict`: the main database cannot be dropped.', content: *failure}
+        <<: *errors
+
+  # ---- operations
+
+  /health:
+    get:
+      operationId: getHealth
+      tags: [operations]
+      summary: Check that the process responds
+      x-role: none
+      security: []
+      responses:
+        '200': {description: It does., content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+
+  /ready:
+    get:
+      operationId: getReadiness
+      tags: [operations]
+      summary: Check that the server should get traffic
+      x-role: none
+      security: []
+      responses:
+        '200': {description: It should., content: &readiness {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}}
+        '503': {description: It should not., content: *readiness}
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      tags: [operations]
+      summary: Read the metrics
+      description: The credential must be allowed to read all documents. Only the operator key sees other databases.
+      x-role: read
+      responses:
+        '200': {description: Prometheus's text format., content: {text/plain: {schema: {type: string}}}}
+        <<: *errors
+
+  /api/v5/backup:
+    get:
+      operationId: downloadBackup
+      tags: [operations]
+      summary: Download a backup
+      description: With the operator key it holds all databases, and with another key that key's database.
+      x-role: admin
+      parameters:
+        - {name: scope, in: query, description: 'Only the addressed database, even with the operator key.', schema: {type: string, enum: [database]}, example: database}
+        - name: errors
+          in: query
+          description: A failure half-way completes the response, with the message in place of the checksum. By default it breaks the connection.
+          schema: {type: string, enum: [inline]}
+      responses:
+        '200': {description: The file for `ibid restore`., content: {application/zip: {schema: *bytes}}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        <<: *errors
+
+  /api/v5/audit:
+    get:
+      operationId: listAuditEntries
+      tags: [operations]
+      summary: Read the latest entries of the audit log
+      description: Only the operator key sees the entries of other databases.
+      x-role: admin
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}, example: 20}
+        - {name: before, in: query, description: Only entries with a lower `id`., schema: {type: integer, format: int64, minimum: 1}}
+      responses:
+        '200': {description: The oldest comes first., content: {application/json: {schema: {$ref: '#/components/schemas/AuditPage'}}}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        <<: *errors
+
+  /openapi.json:
+    get: &describe
+      operationId: getOpenApi
+      tags: [operations]
+      summary: Read this document
+      x-role: none
+      security: []
+      responses:
+        '200': {description: This document., content: {application/json: {schema: &object {type: object, additionalProperties: true}}}}
+        default: {$ref: '#/components/responses/Failed'}
+
+  # ---- aliases
+
+  /api/v4/store/execute:
+    post: {<<: *execute, operationId: executeV4, tags: [aliases], summary: Run one DQL statement in strict mode}
+  /api/v4/store/observe:
+    post: {<<: *observe, operationId: observeV4, tags: [aliases], summary: Stream the results of a SELECT in strict mode}
+  /api/v4/sync/remote_execute:
+    post: {<<: *remoteExecute, operationId: remoteExecuteV4, tags: [aliases], summary: Run a SELECT on connected devices in strict mode}
+  /api/v4/attachments/upload: {post: {<<: *upload, operationId: uploadAttachmentV4, tags: [aliases]}}
+  /api/v4/attachments/{id}: {get: {<<: *download, operationId: downloadAttachmentV4, tags: [aliases]}}
+  /api/v4/auth/revocations:
+    post: {<<: *revokeLogins, operationId: revokeLoginsV4, tags: [aliases]}
+    get: {<<: *listRevocations, operationId: listRevocationsV4, tags: [aliases]}
+  /api/v5/store/write: {post: {<<: *write, operationId: writeV5, tags: [aliases]}}
+  /api/v5/store/find: {post: {<<: *find, operationId: findV5, tags: [aliases]}}
+  /api/v5/store/findbyid: {post: {<<: *findById, operationId: findByIdV5, tags: [aliases]}}
+  /api/v5/store/count: {post: {<<: *count, operationId: countV5, tags: [aliases]}}
+  /execute: {post: {<<: *execute, operationId: executeUnversioned, tags: [aliases]}}
+  /attachments/upload: {post: {<<: *upload, operationId: uploadAttachmentUnversioned, tags: [aliases]}}
+  /attachments/{id}: {get: {<<: *download, operationId: downloadAttachmentUnversioned, tags: [aliases]}}
+  /api/v2/swagger.json: {get: {<<: *describe, operationId: getOpenApiV2, tags: [aliases]}}
+  /api/v4/swagger.json: {get: {<<: *describe, operationId: getOpenApiV4, tags: [aliases]}}
+  /api/v5/swagger.json: {get: {<<: *describe, operationId: getOpenApiV5, tags: [aliases]}}
+
+components:
+  securitySchemes:
+    key: {type: http, scheme: bearer, description: "The operator key, an API key of the addressed database, or the `jwt` of a device's login."}
+
+  parameters:
+    TransactionId:
+      name: X-DITTO-TXN-ID
+      in: header
+      description: The request waits up to 5 s until this commit is visible, and otherwise gets 404.
+      schema: &int64 {type: integer, format: int64}
+      example: 0
+
+  headers:
+    TransactionId: {description: 'The commit that a write made, or at which a read ran.', required: true, schema: *int64}
+
+  responses:
+    Invalid: {description: 'The request, its statement or its arguments are invalid, or the result is too large.', content: *failure}
+    Unauthorized:
+      description: The credential is missing, wrong, expired or revoked, or its role or permissions do not allow the request.
+      headers: {WWW-Authenticate: {required: true, schema: {type: string}}}
+      content: *failure
+    NotFound: {description: 'There is no such database or key, or the commit of `X-DITTO-TXN-ID` did not arrive in time.', content: *failure}
+    TimedOut: {description: '`query/execution`: the request exceeded its time limit. A mutation was not applied.', content: *failure}
+    TooLarge: {description: '`http/body-too-large`: the body exceeds its limit.', content: *failure}
+    UnsupportedMediaType: {description: '`http/unsupported-media-type`: the body has another type or encoding.', content: *failure}
+    TooManyRequests:
+      description: '`http/too-many-requests`: a rate limit is reached, or a restricted credential has too many live queries.'
+      headers: &retryAfter {Retry-After: {description: Seconds to wait., schema: {type: integer}}}
+      content: *failure
+    Unavailable: {description: 'The server is busy or stopping, or the database is not open.', headers: *retryAfter, content: *failure}
+    Failed: {description: 'Any other failure. After `store/backend`, a write may or may not have happened.', content: *failure}
+
+  schemas:
+
+    # ---- store
+
+    Statement:
+      type: object
+      required: [statement]
+      properties:
+        statement: {type: string, description: One DQL statement.}
+        args: {<<: *object, description: 'A value for each `:parameter`.'}
+    Result:
+      type: object
+      required: &resultFields [queryType, items, mutatedDocumentIds, error, warnings, totalWarningsCount]
+      properties: &resultProperties
+        transactionId: {<<: *int64, description: 'The commit that a mutation made, or at which a read ran. Absent if nothing ran.'}
+        commitId: {<<: *int64, description: 'The same number, with mutations only.'}
+        queryType: {type: string, enum: [select, mutation, unknown]}
+        items: {type: array, items: *object, description: 'The rows. For a mutation, those of `RETURNING`.'}
+        mutatedDocumentIds: {type: array, items: &any {nullable: true}, description: The `_id` of each document that was written.}
+        error: {$ref: '#/components/schemas/OptionalProblem'}
+        warnings: &warnings {type: array, items: {$ref: '#/components/schemas/Warning'}, description: At most ten.}
+        totalWarningsCount: *int64
+    Failure:
+      description: A `Result` with an `error`.
+      type: object
+      required: *resultFields
+      properties: {<<: *resultProperties, error: {$ref: '#/components/schemas/Problem'}}
+    Problem:
+      type: object
+      required: [code, description]
+      properties: &problem
+        code: {type: string, description: 'Stable, unlike the description.', example: query/invalid}
+        description: {type: string}
+    OptionalProblem: {description: Empty after a success., type: object, properties: *problem}
+    Warning:
+      type: object
+      required: [description]
+      properties: {_id: *any, description: {type: string}}
+    Attachment:
+      type: object
+      required: [id, len]
+      properties:
+        id: {type: string, description: A hash of the content.}
+        len: {<<: *int64, description: Bytes.}
+
+    # ---- legacy
+
+    CountRequest:
+      type: object
+      required: [collection, query]
+      properties: &selection
+        collection: {type: string}
+        query: {type: string, description: A condition in the legacy query language. `true` selects all documents.}
+        args: {<<: *object, description: A value for each `$args.name`.}
+    CountResponse:
+      type: object
+      required: [count, txnId]
+      properties: {count: *int64, txnId: *int64}
+    FindRequest:
+      type: object
+      required: [collection, query]
+      properties:
+        <<: *selection
+        sort: {type: array, items: {$ref: '#/components/schemas/SortTerm'}}
+        limit: {type: integer, minimum: 0, default: 1000}
+        offset: {type: integer, minimum: 0, default: 0}
+        describe: {type: boolean, default: false, description: Returns one document `query_details` that names the scan.}
+        serializedAs: &serializedAs
+          type: string
+          enum: [latestValues, latestValuesAndTypes]
+          default: latestValues
+          description: With types, each field is wrapped in `register`, `map`, `counter` or `attachment`.
+        formatAttachment: &formatAttachment {type: boolean, description: 'Accepted for compatibility. A token always has `id`, `len` and `metadata`.'}
+    SortTerm:
+      type: object
+      required: [property]
+      properties: {property: {type: string}, direction: {type: string, enum: [asc, desc], default: asc}}
+    FindResponse:
+      type: object
+      required: [documents, txnId]
+      properties: {documents: {type: array, items: {$ref: '#/components/schemas/Document'}}, txnId: *int64}
+    Document:
+      type: object
+      required: [id, fields]
+      properties: {id: *any, fields: *object}
+    FindByIdRequest:
+      type: object
+      required: [collection, id]
+      properties: {collection: {type: string}, id: *any, serializedAs: *serializedAs, formatAttachment: *formatAttachment}
+    FindByIdResponse:
+      type: object
+      required: [id, fields, txnId]
+      properties:
+        id: *any
+        fields: {<<: *object, nullable: true, description: Null if there is no such document that the credential may read.}
+        txnId: *int64
+    WriteRequest:
+      type: object
+      required: [commands]
+      properties: {commands: {type: array, items: {$ref: '#/components/schemas/WriteCommand'}}}
+    WriteCommand:
+      description: '`upsert` needs `value`, `update` needs `query` and `commands`, and `remove` needs `query`.'
+      type: object
+      required: [method, collection]
+      properties:
+        method: &writeMethod {type: string, enum: [upsert, update, remove]}
+        <<: *selection
+        id: {<<: *any, description: 'The id for `upsert`. Without it and `value._id`, one is generated.'}
+        value: {<<: *object, description: The fields for `upsert`.}
+        valueTypeOverrides: {type: object, additionalProperties: {type: string, enum: [counter, register, attachment]}, description: Types by path.}
+        commands: {type: array, items: {$ref: '#/components/schemas/FieldChange'}}
+    FieldChange:
+      type: object
+      required: [method, path]
+      properties:
+        method: {type: string, enum: [set, setAttachment, increment, replaceWithCounter]}
+        path: {type: string}
+        value: {<<: *any, description: 'Only `replaceWithCounter` may omit it, and then starts at 0.'}
+    WriteResponse:
+      type: object
+      required: [results]
+      properties: {results: {type: array, items: {$ref: '#/components/schemas/WriteResult'}, description: One for each command.}}
+    WriteResult:
+      type: object
+      required: [method, transactionId]
+      properties:
+        method: *writeMethod
+        transactionId: *int64
+        id: {<<: *any, description: The document of `upsert`.}
+        updated: *int64
+        deleted: *int64
+        permissionDenied: {<<: *int64, description: Matches that were skipped because the credential may not write them.}
+        error: &alwaysZero {<<: *int64, description: 'Always 0, since an error fails the request.'}
+        internalError: *alwaysZero
+    LegacyFailure:
+      type: object
+      required: [message]
+      properties: {message: {type: string}}
+
+    # ---- devices
+
+    Challenge:
+      type: object
+      required: [challenge]
+      properties: {challenge: {type: string, description: Valid for one login within a minute.}}
+    LoginRequest:
+      type: object
+      required: [provider, token, challenge, signature, peerKey]
+      properties:
+        databaseID: {type: string, description: Required unless `appID` is given.}
+        appID: {type: string, description: An older name of `databaseID`.}
+        provider: {type: string}
+        token: {type: string, description: What the provider verifies.}
+        challenge: {type: string}
+        signature: {type: string, description: "The challenge, signed with the device's key: ECDSA over SHA-256, DER, base64url without padding."}
+        peerKey: {type: string}
+    LoginResponse:
+      type: object
+      required: [jwt, userID, expirationSeconds, permissions, caCertificates, requiresCredentials]
+      properties:
+        jwt: {type: string, description: The credential for this server.}
+        userID: {type: string}
+        expirationSeconds: *int64
+        permissions: {$ref: '#/components/schemas/Permissions'}
+        clientInfo: &clientInfo {<<: *any, description: What the provider has for the application.}
+        certificate: {type: string, description: 'The credential for other devices, as PEM. A peer issues none.'}
+        grant: {type: string, format: byte, description: The identity and permissions that belong to the certificate.}
+        caCertificates: {type: array, items: {type: string}, description: 'The authorities that the device should trust, as PEM.'}
+        requiresCredentials: {type: boolean, description: 'Whether the server has a provider, so that no peer may sync without a credential.'}
+    LoginFailure:
+      type: object
+      required: [error]
+      properties:
+        error: {type: object, required: [description], properties: {description: {type: string}}}
+        clientInfo: *clientInfo
+    Permissions:
+      description: Whatever is not listed is denied.
+      type: object
+      nullable: true
+      additionalProperties: false
+      properties:
+        read: {$ref: '#/components/schemas/Rules'}
+        write: {$ref: '#/components/schemas/Rules'}
+        remoteQuery: {type: boolean, nullable: true}
+        qlVersion: &qlVersion {type: integer, nullable: true, minimum: 0, maximum: 1, description: 0 for the legacy query language and 1 for DQL. By default either.}
+    Rules:
+      type: object
+      nullable: true
+      additionalProperties: false
+      properties:
+        everything: {type: boolean, nullable: true}
+        queriesByCollection:
+          description: Conditions on `_id`. A document is covered if one of its collection's conditions holds.
+          type: object
+          nullable: true
+          additionalProperties: {type: array, items: {type: string}}
+        qlVersion: *qlVersion
+    Presence:
+      type: object
+      required: [localPeer, remotePeers]
+      properties:
+        localPeer: {$ref: '#/components/schemas/Peer'}
+        remotePeers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
+    Peer:
+      type: object
+      required: [peerKey, deviceName, os, dittoSdkVersion, isConnectedToDittoServer, isCompatible, peerMetadata, identityServiceMetadata, connections]
+      properties:
+        peerKey: {type: string}
+        deviceName: {type: string}
+        os: {type: string, nullable: true}
+        dittoSdkVersion: {type: string, nullable: true}
+        isConnectedToDittoServer: {type: boolean}
+        isCompatible: {type: boolean, nullable: true}
+        peerMetadata: *object
+        identityServiceMetadata: *object
+        connections: {type: array, items: {$ref: '#/components/schemas/PeerConnection'}}
+    PeerConnection:
+      type: object
+      required: [id, peer1, peer2, connectionType]
+      properties: {id: {type: string}, peer1: {type: string}, peer2: {type: string}, connectionType: {type: string, example: WebSocket}}
+    RemoteResult:
+      type: object
+      required: [result, error]
+      properties:
+        result: {type: array, items: {$ref: '#/components/schemas/DeviceResult'}}
+        error: {$ref: '#/components/schemas/OptionalProblem'}
+    DeviceResult:
+      type: object
+      required: [peer, items, error, warnings, totalWarningsCount, elapsedMilliseconds]
+      properties:
+        peer: {type: string, description: The device's peer key.}
+        items: {type: array, items: *object}
+        error: {$ref: '#/components/schemas/OptionalProblem'}
+        warnings: *warnings
+        totalWarningsCount: *int64
+        elapsedMilliseconds: *int64
+    ProviderList:
+      type: object
+      required: [providers]
+      properties: {providers: {type: array, items: {$ref: '#/components/schemas/Provider'}}}
+    Provider:
+      type: object
+      required: [name, type]
+      properties:
+        name: {type: string}
+        type: {type: string, enum: [webhook, oidc, development]}
+        origin: {type: string, description: 'Of a webhook: its URL without the path.'}
+        secretCount: {type: integer, description: 'Of a webhook: how many secrets sign each request.'}
+        issuer: {type: string, description: Of OpenID Connect.}
+        audience: {type: string, description: Of OpenID Connect.}
+        permissions: {<<: *object, description: 'Of OpenID Connect: the template.'}
+        requiresToken: {type: boolean, description: 'Of development logins: whether `--dev-token` is set.'}
+    RevocationRequest:
+      type: object
+      required: [filter]
+      additionalProperties: false
+      properties: &revocation
+        filter: {type: string, description: A DQL condition on `userID` and `identityServiceMetadata`.}
+        args: *object
+        reason: {type: string}
+    Revocation:
+      type: object
+      required: [_id, createdAt, filter, args, reason]
+      properties: {_id: {type: string}, createdAt: &time {type: string, format: date-time}, <<: *revocation}
+    RevocationList:
+      type: object
+      required: [revocations]
+      properties: {revocations: {type: array, items: {$ref: '#/components/schemas/Revocation'}}}
+
+    # ---- keys and databases
+
+    KeyRole: {type: string, enum: [read, write, admin]}
+    KeyRequest:
+      description: A key with `permissions` administers nothing, so the role `admin` becomes `write`.
+      type: object
+      required: [name, role]
+      additionalProperties: false
+      properties:
+        name: {type: string, minLength: 1, maxLength: 64, description: Begins with a letter or a digit.}
+        role: {$ref: '#/components/schemas/KeyRole'}
+        permissions: {$ref: '#/components/schemas/Permissions'}
+        expires: {type: string, description: 'A duration (`90d`, `12h`, `30m`, `45s`), a date, a time or `never`. The default is one year.'}
+    ApiKey:
+      description: A key whose `permissions` are null covers all documents.
+      type: object
+      required: [name, role, permissions, createdAt, expiresAt]
+      properties:
+        name: {type: string}
+        role: {$ref: '#/components/schemas/KeyRole'}
+        permissions: {$ref: '#/components/schemas/Permissions'}
+        createdAt: *time
+        expiresAt: {<<: *time, nullable: true, description: Null for never.}
+        key: {type: string, description: 'The secret, only when the key is created.'}
+        expired: {type: boolean, description: Only in the list.}
+    ApiKeyList:
+      type: object
+      required: [keys]
+      properties: {keys: {type: array, items: {$ref: '#/components/schemas/ApiKey'}}}
+    DatabaseName:
+      type: object
+      required: [id]
+      additionalProperties: false
+      properties: {id: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$'}}
+    DatabaseList:
+      type: object
+      required: [databases]
+      properties: {databases: {type: array, items: {$ref: '#/components/schemas/Database'}}}
+    Database:
+      type: object
+      required: [id, main, error]
+      properties:
+        id: {type: string}
+        main: {type: boolean}
+        error: {type: string, nullable: true, description: Why the database could not be opened.}
+
+    # ---- operations
+
+    Health:
+      type: object
+      required: [status]
+      properties: {status: {type: string, enum: [ok]}}
+    Readiness:
+      type: object
+      required: [status]
+      properties: {status: {type: string, enum: [ready, starting, draining, read-only]}}
+    AuditPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: '#/components/schemas/AuditEntry'}}}
+    AuditEntry:
+      type: object
+      required: [id, time, actor, address, database, action, outcome, details]
+      properties:
+        id: {<<: *int64, description: 'Ascends, with gaps.'}
+        time: *time
+        actor: {type: string}
+        address: {type: string}
+        database: {type: string}
+        action: {type: string, example: key.create}
+        outcome: {type: string, enum: [ok, failed, refused]}
+        details: *object
