@@ -124,7 +124,9 @@ public final class Presence implements SideChannel {
     @Override
     public Handler open(ChannelLink link) {
         PresencePeer peer = new PresencePeer(this, link);
-        peers.add(peer);
+        if (isSharedWith(link) || link.isServer()) { // a server's links to its devices do not affect its graph
+            peers.add(peer);
+        }
         changed();
         if (knowsAnybody() && isSharedWith(link)) {
             scheduleRelay();

@@ -6,8 +6,9 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -29,9 +30,12 @@ public final class RemoteQueries implements SideChannel {
 
     private final Timers timers;
     private final LongSupplier queuedRequestsMax;
-    private final List<RemoteQueryPeer> peers = new ArrayList<>();
+
+    /** Numbered in the order in which they connected. */
+    private final NavigableMap<Long, RemoteQueryPeer> peers = new ConcurrentSkipListMap<>();
+
+    private long connections;
     private RequestHandler handler = RequestHandler.REJECT_ALL;
-    private volatile List<ConnectedPeer> connectedPeers = List.of();
 
     /** @param queuedRequestsMax how many requests of one server may wait here */
     public RemoteQueries(Timers timers, LongSupplier queuedRequestsMax) {
@@ -46,7 +50,10 @@ public final class RemoteQueries implements SideChannel {
 
     /** Any thread. The remote peers, in the order in which they connected. */
     public List<ConnectedPeer> connectedPeers() {
-        return connectedPeers;
+        return peers.values().stream()
+                .map(RemoteQueryPeer::link)
+                .map(link -> new ConnectedPeer(link.peerKey(), link.isServer()))
+                .toList();
     }
 
     /**
@@ -56,7 +63,8 @@ public final class RemoteQueries implements SideChannel {
      * @return cancels the request; no effect once it is done
      */
     public Runnable send(PeerKey to, RemoteRequest request, Limits limits, Consumer<RemoteResponse> done) {
-        for (RemoteQueryPeer peer : peers.reversed()) { // of several links to one peer, the newest is the live one
+        // Of several links to one peer, the newest is the live one.
+        for (RemoteQueryPeer peer : peers.descendingMap().values()) {
             if (peer.link().peerKey().equals(to)) {
                 return peer.send(request, limits, done);
             }
@@ -74,21 +82,12 @@ public final class RemoteQueries implements SideChannel {
     @Override
     public Handler open(ChannelLink link) {
         RemoteQueryPeer peer = new RemoteQueryPeer(this, link);
-        peers.add(peer);
-        publishPeers();
+        peers.put(connections++, peer);
         return peer;
     }
 
     void disconnected(RemoteQueryPeer peer) {
-        peers.remove(peer);
-        publishPeers();
-    }
-
-    private void publishPeers() {
-        connectedPeers = peers.stream()
-                .map(RemoteQueryPeer::link)
-                .map(link -> new ConnectedPeer(link.peerKey(), link.isServer()))
-                .toList();
+        peers.values().remove(peer);
     }
 
     RequestHandler handler() {

@@ -13,6 +13,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -57,10 +58,10 @@ final class Admission {
     }
 
     /** Fails the new session, or an older one with the same peer, if it must not continue. */
-    void check(Session session, RemotePeer remote, byte[] remoteNonce, List<Session> all) {
+    void check(Session session, RemotePeer remote, byte[] remoteNonce, List<Session> ofPeer, Supplier<List<Session>> all) {
         PeerKey peer = remote.peerKey();
         if (peer.equals(self)) {
-            rejectOwnKey(session, remoteNonce, all);
+            rejectOwnKey(session, remoteNonce, all.get());
             return;
         }
         rejectIfRevoked(session, revocations.apply(remote.grant()));
@@ -76,8 +77,8 @@ final class Admission {
                     penaltyMs);
             return;
         }
-        for (Session other : all) {
-            if (other != session && !other.isEnded() && other.isWith(peer)) {
+        for (Session other : ofPeer) {
+            if (other != session && !other.isEnded()) {
                 resolveDuplicate(session, other, peer);
             }
         }

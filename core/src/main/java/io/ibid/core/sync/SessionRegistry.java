@@ -21,6 +21,7 @@ import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +46,9 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     /** Every session whose link has not closed yet, oldest first. */
     private final List<Session> sessions = new ArrayList<>();
+
+    /** The sessions that have received a valid HELLO, by remote peer, oldest first. */
+    private final SortedMap<PeerKey, List<Session>> sessionsByPeer = new TreeMap<>();
 
     /** One for each configured address. All are idle while sync is stopped. */
     private final SortedMap<String, Dialer> dialers = new TreeMap<>();
@@ -166,7 +170,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     @Override
     public void onHello(Session session, RemotePeer remote, byte[] remoteNonce) {
-        admission.check(session, remote, remoteNonce, all());
+        List<Session> ofPeer = sessionsByPeer.computeIfAbsent(remote.peerKey(), first -> new ArrayList<>(1));
+        ofPeer.add(session);
+        ofPeer.sort(Comparator.comparingInt(sessions::indexOf)); // HELLOs arrive in any order
+        admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
         if (session.isEnded()) {
             return;
         }
@@ -227,7 +234,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     @Override
     public void onClosed(Session session, String reason) {
-        sessions.remove(session);
+        remove(session);
         host.refreshStatus();
         if (session.wasOpened()) {
             recordProgress(session);
@@ -242,6 +249,17 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         }
         if (remote != null) {
             discardBackfillsIfReplaced(remote.peerKey(), remote.storeId());
+        }
+    }
+
+    private void remove(Session session) {
+        sessions.remove(session);
+        RemotePeer remote = session.remote();
+        if (remote != null) {
+            sessionsByPeer.computeIfPresent(remote.peerKey(), (peer, ofPeer) -> {
+                ofPeer.remove(session);
+                return ofPeer.isEmpty() ? null : ofPeer;
+            });
         }
     }
 
@@ -282,6 +300,11 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     @Override
     public List<Session> all() {
         return List.copyOf(sessions);
+    }
+
+    /** Returns a copy of the sessions with this remote peer, oldest first. */
+    List<Session> with(PeerKey peer) {
+        return List.copyOf(sessionsByPeer.getOrDefault(peer, List.of()));
     }
 
     @Override

@@ -242,7 +242,7 @@ public final class SyncEngine {
     }
 
     private boolean isConnected(PeerKey peer) {
-        return sessions.all().stream().anyMatch(session -> session.isOpen() && session.isWith(peer));
+        return sessions.with(peer).stream().anyMatch(Session::isOpen);
     }
 
     private Writer intercepted(Writer writer) {
@@ -305,7 +305,7 @@ public final class SyncEngine {
     public List<String> describe() {
         List<Session> all = sessions.all();
         Stream<PeerProgress> absent = host.peers().all().stream()
-                .filter(peer -> all.stream().noneMatch(session -> session.isWith(peer.key())));
+                .filter(peer -> sessions.with(peer.key()).isEmpty());
         return Stream.concat(all.stream().map(Session::toString), absent.map(peer -> "no session: " + peer))
                 .toList();
     }

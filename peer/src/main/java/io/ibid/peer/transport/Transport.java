@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -170,15 +171,19 @@ public final class Transport implements Links, AutoCloseable {
         return tls.hasSharedKey() || identity().isValid();
     }
 
-    /** The identity service's metadata of a peer that is authenticated on one of the links; empty for any other. Does not block. */
-    public Value.Struct identityMetadata(PeerKey peer) {
+    /**
+     * Returns the identity service's metadata of the peers that are authenticated on a link now; it is empty for any other peer. Visits
+     * every link once, and does not block.
+     */
+    public Function<PeerKey, Value.Struct> identityMetadata() {
+        Map<PeerKey, Value.Struct> byPeer = new HashMap<>();
         for (WireLink link : links.keySet()) {
             WireLink.Remote remote = link.remote();
-            if (remote != null && remote.key().equals(peer)) {
-                return remote.metadata();
+            if (remote != null) {
+                byPeer.putIfAbsent(remote.key(), remote.metadata());
             }
         }
-        return Value.Struct.EMPTY;
+        return peer -> byPeer.getOrDefault(peer, Value.Struct.EMPTY);
     }
 
     /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are closed. */

@@ -6,12 +6,13 @@ import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.sync.PresenceJson;
 import io.ibid.peer.runtime.sync.PresenceJson.Peer;
+import io.ibid.peer.runtime.sync.PresenceJson;
 import io.ibid.server.http.Format;
 import io.ibid.server.routing.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 
 /** {@code GET /presence}: the SDK's presence graph. A server takes no part in the mesh, so it lists its connected devices instead. */
 public final class PresenceHandler {
@@ -32,27 +33,28 @@ public final class PresenceHandler {
                 mesh.connections());
         List<Peer> remote = database.options().server()
                 ? devices(database)
-                : PresenceJson.others(mesh, database.sync()::identityMetadata);
+                : PresenceJson.others(mesh, database.sync().identityMetadata());
         exchange.send(
                 200, Format.JSON.mediaType(), PresenceJson.graph(local, remote).getBytes(StandardCharsets.UTF_8));
     }
 
     /** The rows of {@code system:peers}, which has a device twice while it reconnects. */
     private static List<Peer> devices(OpenDatabase database) {
+        Function<PeerKey, Value.Struct> identityMetadata = database.sync().identityMetadata();
         return database.remoteQueries().rows().stream()
-                .map(row -> device(database, row))
+                .map(row -> device(row, identityMetadata))
                 .distinct()
                 .toList();
     }
 
-    private static Peer device(OpenDatabase database, Value.Struct row) {
+    private static Peer device(Value.Struct row, Function<PeerKey, Value.Struct> identityMetadata) {
         String key = text(row, "_id");
         PeerDescription description = new PeerDescription(
                 text(row, "deviceName"),
                 text(row, "os"),
                 text(row, "dittoSdkVersion"),
                 row.get("peerMetadata") instanceof Value.Struct metadata ? Json.write(metadata) : "");
-        return new Peer(key, description, database.sync().identityMetadata(PeerKey.parse(key)), true, List.of());
+        return new Peer(key, description, identityMetadata.apply(PeerKey.parse(key)), true, List.of());
     }
 
     private static String text(Value.Struct row, String field) {

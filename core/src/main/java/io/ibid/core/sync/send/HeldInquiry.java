@@ -47,6 +47,9 @@ final class HeldInquiry {
     private final SendContext context;
     private @Nullable Request pending;
 
+    /** Identifies a request to its timeout, which outlasts the response and must not keep the candidates in memory. */
+    private long requests;
+
     HeldInquiry(SendContext context) {
         this.context = context;
     }
@@ -63,7 +66,8 @@ final class HeldInquiry {
         Request request = new Request(lane, lane.candidates().takeFirstCollection());
         pending = request;
         context.session().send(new Message.Held(request.collection, new HeldStep.Ask(request.documents.size())));
-        context.startRequestTimeout("HELD", () -> pending == request);
+        long number = ++requests;
+        context.startRequestTimeout("HELD", () -> isPending() && requests == number);
     }
 
     /** Handles the response, and queues the candidates that the remote peer may hold. */

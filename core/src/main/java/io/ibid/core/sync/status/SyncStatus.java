@@ -19,7 +19,10 @@ import java.util.function.Supplier;
  * dialers on the loop into an immutable snapshot. Any thread can read rows from that.
  */
 public final class SyncStatus {
-    private static final long REFRESH_DELAY_MS = 50;
+    private static final long REFRESH_DELAY_MS_MIN = 50;
+
+    /** A refresh visits every known peer. The delay grows with their number, so that refreshes take a bounded share of the loop. */
+    private static final int PEERS_PER_DELAY_MS = 20;
 
     /** The connections of a database. Loop only. */
     public interface Connections {
@@ -69,7 +72,7 @@ public final class SyncStatus {
 
     /** Loop only. Something that the rows show may have changed. */
     public void scheduleRefresh() {
-        refreshTimer.schedule(REFRESH_DELAY_MS);
+        refreshTimer.schedule(Math.max(REFRESH_DELAY_MS_MIN, host.peers().all().size() / PEERS_PER_DELAY_MS));
     }
 
     /** Loop only. */

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -116,7 +117,12 @@ public final class SyncControl {
 
     /** What the identity service says about a peer that is connected directly, or waits for approval; empty for any other. Any thread. */
     public Value.Struct identityMetadata(PeerKey peer) {
-        return transport.identityMetadata(peer);
+        return identityMetadata().apply(peer);
+    }
+
+    /** A snapshot of {@link #identityMetadata(PeerKey)}, for looking up many peers. Any thread. */
+    public Function<PeerKey, Value.Struct> identityMetadata() {
+        return transport.identityMetadata();
     }
 
     /** What the identity service says about this peer; empty without a login. */
