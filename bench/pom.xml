@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
+    <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -1,6 +1,7 @@
 package io.ibid.bench.sdk;
 
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.ChildJava;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

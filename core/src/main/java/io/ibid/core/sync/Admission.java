@@ -58,7 +58,8 @@ final class Admission {
     }
 
     /** Fails the new session, or an older one with the same peer, if it must not continue. */
-    void check(Session session, RemotePeer remote, byte[] remoteNonce, List<Session> ofPeer, Supplier<List<Session>> all) {
+    void check(
+            Session session, RemotePeer remote, byte[] remoteNonce, List<Session> ofPeer, Supplier<List<Session>> all) {
         PeerKey peer = remote.peerKey();
         if (peer.equals(self)) {
             rejectOwnKey(session, remoteNonce, all.get());

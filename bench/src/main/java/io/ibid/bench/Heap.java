@@ -1,6 +1,5 @@
-package io.ibid.bench.wire;
+package io.ibid.bench;
 
-import io.ibid.bench.BenchmarkFailure;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import javax.management.JMException;
@@ -12,15 +11,20 @@ import javax.management.ObjectName;
  * @param threadBytes those of them that the JDK keeps for threads that wait on sockets: their stacks, whose size changes with what is
  *     compiled, and their tables of buffers
  */
-record Heap(long bytes, long threadBytes) {
+public record Heap(long bytes, long threadBytes) {
     private static final List<String> OF_THREADS = List.of("jdk.internal.vm.StackChunk", "[Ljava.nio.ByteBuffer;");
     private static final String GAP = "jdk.internal.vm.Filler";
 
-    static Heap now() throws InterruptedException {
+    public static Heap now() throws InterruptedException {
         for (int i = 0; i < 3; i++) { // what is closed goes in steps
             System.gc();
             Thread.sleep(200);
         }
+        return afterOneCollection();
+    }
+
+    /** Pauses the process only once. */
+    public static Heap afterOneCollection() {
         long bytes = 0;
         long threadBytes = 0;
         for (String line : histogram().lines().toList()) {
@@ -47,11 +51,11 @@ record Heap(long bytes, long threadBytes) {
         }
     }
 
-    Heap minus(Heap other) {
+    public Heap minus(Heap other) {
         return new Heap(bytes - other.bytes, threadBytes - other.threadBytes);
     }
 
-    long withoutThreads() {
+    public long withoutThreads() {
         return bytes - threadBytes;
     }
 }

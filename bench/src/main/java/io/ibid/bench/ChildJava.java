@@ -1,4 +1,4 @@
-package io.ibid.bench.sdk;
+package io.ibid.bench;
 
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** How a program of this module is started in a JVM like this one. */
-final class ChildJava {
+public final class ChildJava {
 
     private ChildJava() {}
 
-    static List<String> command(Class<?> program, List<String> options, String... arguments) {
+    public static List<String> command(Class<?> program, List<String> options, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {

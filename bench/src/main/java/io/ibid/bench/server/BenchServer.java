@@ -1,0 +1,70 @@
+package io.ibid.bench.server;
+
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import io.ibid.server.tls.TlsChoice;
+import java.nio.file.Path;
+import java.util.List;
+
+/** An Ibid server on a free loopback port, with its database on disk. */
+final class BenchServer implements AutoCloseable {
+    static final String HOST = "127.0.0.1";
+    static final String DATABASE = "bench";
+    static final String EXECUTE_PATH = "/api/v5/store/execute";
+
+    /** Both the API key and the development token. */
+    static final String SECRET = "a-secret-of-the-benchmark";
+
+    private final OpenDatabase database;
+    private final Server server;
+
+    BenchServer(Path folder, TlsChoice tls) {
+        database = OpenDatabase.open(DatabaseOptions.server(folder, DATABASE));
+        try {
+            server = Server.start(
+                    database,
+                    new ServerOptions(HOST, 0)
+                            .operatorKey(SECRET)
+                            .developmentToken(SECRET)
+                            .tls(tls));
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
+        }
+    }
+
+    OpenDatabase database() {
+        return database;
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    void insertOrders(List<? extends Value> orders) {
+        Value.Struct arguments = Value.Struct.builder()
+                .put("orders", new Value.Array(List.<Value>copyOf(orders)))
+                .build();
+        database.execute("INSERT INTO orders DOCUMENTS (:orders)", arguments, ExecuteOptions.FLEXIBLE)
+                .close();
+    }
+
+    /** Runs a {@code SELECT COUNT(*)} with this FROM clause. */
+    long count(String from) {
+        try (var rows =
+                database.execute("SELECT COUNT(*) AS n FROM " + from, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+            var row = rows.next();
+            return row != null && row.value().get("n") instanceof Value.Int count ? count.value() : 0;
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        database.close();
+    }
+}

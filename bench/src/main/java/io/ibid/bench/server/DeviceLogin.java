@@ -1,0 +1,56 @@
+package io.ibid.bench.server;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.PublicPoint;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECGenParameterSpec;
+import java.util.Base64;
+
+/** A device's key, and the token that the server has issued for it. */
+record DeviceLogin(PeerKey key, String jwt) {
+
+    /** Generates a key, and logs in with the development token. */
+    static DeviceLogin ofNewDevice(HttpConnection server) throws IOException {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            KeyPair keys = generator.generateKeyPair();
+            PeerKey key = PeerKey.of(PublicPoint.of((ECPublicKey) keys.getPublic()));
+            String challenge = field(server.get("/_ditto/auth/cert"), "challenge");
+            Value.Struct request = Value.Struct.builder()
+                    .put("databaseID", Value.of(BenchServer.DATABASE))
+                    .put("provider", Value.of(Logins.DEVELOPMENT))
+                    .put("token", Value.of(BenchServer.SECRET))
+                    .put("challenge", Value.of(challenge))
+                    .put("signature", Value.of(sign(challenge, keys)))
+                    .put("peerKey", Value.of(key.toString()))
+                    .build();
+            return new DeviceLogin(key, field(server.post("/_ditto/auth/login", Json.write(request)), "jwt"));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot create or use a device key", e);
+        }
+    }
+
+    private static String sign(String challenge, KeyPair keys) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance("SHA256withECDSA");
+        signature.initSign(keys.getPrivate());
+        signature.update(challenge.getBytes(StandardCharsets.US_ASCII));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
+    }
+
+    private static String field(String json, String name) throws IOException {
+        if (Json.parse(json) instanceof Value.Struct object && object.get(name) instanceof Value.Text(String text)) {
+            return text;
+        }
+        throw new IOException("the response to a login has no " + name);
+    }
+}

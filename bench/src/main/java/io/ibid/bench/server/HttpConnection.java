@@ -1,0 +1,89 @@
+package io.ibid.bench.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import javax.net.SocketFactory;
+
+/** A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server. Confined to one thread. */
+final class HttpConnection implements Closeable {
+    private static final int READ_TIMEOUT_MS = 60_000;
+    private static final int BUFFER_BYTES = 2_048;
+    private static final String CONTENT_LENGTH = "content-length:";
+    private static final String HOST_HEADER = "Host: " + BenchServer.HOST + "\r\n";
+
+    private final Socket socket;
+    private final DataInputStream in;
+
+    HttpConnection(SocketFactory sockets, int port) throws IOException {
+        socket = sockets.createSocket(BenchServer.HOST, port);
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(READ_TIMEOUT_MS);
+        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+    }
+
+    String get(String path) throws IOException {
+        return exchange("GET " + path + " HTTP/1.1\r\n" + HOST_HEADER + "\r\n", 200);
+    }
+
+    /** @param json ASCII */
+    String post(String path, String json) throws IOException {
+        return exchange(
+                "POST " + path + " HTTP/1.1\r\n" + HOST_HEADER + "Authorization: Bearer " + BenchServer.SECRET
+                        + "\r\nContent-Type: application/json\r\nContent-Length: " + json.length() + "\r\n\r\n" + json,
+                200);
+    }
+
+    /** Afterwards the connection carries WebSocket frames, through {@link #input} and {@link #write}. */
+    void upgradeToWebSocket(String path) throws IOException {
+        exchange(
+                "GET " + path + " HTTP/1.1\r\n" + HOST_HEADER + "Connection: Upgrade\r\nUpgrade: websocket\r\n"
+                        + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n",
+                101);
+    }
+
+    DataInputStream input() {
+        return in;
+    }
+
+    void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+    }
+
+    /** Returns the body of the response, which must have a Content-Length unless it is empty. */
+    private String exchange(String request, int expectedStatus) throws IOException {
+        write(request.getBytes(UTF_8));
+        String status = readLine();
+        int length = 0;
+        for (String header = readLine(); !header.isEmpty(); header = readLine()) {
+            if (header.regionMatches(true, 0, CONTENT_LENGTH, 0, CONTENT_LENGTH.length())) {
+                length = Integer.parseInt(
+                        header.substring(CONTENT_LENGTH.length()).strip());
+            }
+        }
+        String body = new String(in.readNBytes(length), UTF_8);
+        if (!status.startsWith("HTTP/1.1 " + expectedStatus)) {
+            throw new IOException("the server responded with " + status + ": " + body);
+        }
+        return body;
+    }
+
+    private String readLine() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = in.readUnsignedByte(); next != '\n'; next = in.readUnsignedByte()) {
+            if (next != '\r') {
+                line.append((char) next);
+            }
+        }
+        return line.toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

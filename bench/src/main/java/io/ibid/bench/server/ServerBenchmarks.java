@@ -1,0 +1,22 @@
+package io.ibid.bench.server;
+
+import io.ibid.bench.Benchmark;
+import java.time.Duration;
+import java.util.List;
+
+/** The rows {@code server/*}. */
+public final class ServerBenchmarks {
+    private static final Duration TURN = Duration.ofMillis(500);
+
+    /** Four keepalive intervals. A session frees its dictionaries at the first keepalive after ten idle seconds. */
+    private static final Duration IDLE = Duration.ofSeconds(16);
+
+    private ServerBenchmarks() {}
+
+    public static List<Benchmark> all() {
+        return List.of(
+                new ReadsBenchmark("server/reads", 10_000, TURN),
+                new WritesBenchmark("server/writes", TURN),
+                new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE));
+    }
+}

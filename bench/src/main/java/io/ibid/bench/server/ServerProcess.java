@@ -1,0 +1,131 @@
+package io.ibid.bench.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.ChildJava;
+import io.ibid.bench.Heap;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.Pem;
+import io.ibid.peer.transport.TrustedCertificates;
+import io.ibid.server.tls.TlsChoice;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import javax.net.SocketFactory;
+
+/**
+ * A server with TLS in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
+ * of {@link #STORES} stores. It prints its port, answers each {@link Gauge} on stdin with a number, and ends with its stdin. Confined to
+ * one thread.
+ */
+final class ServerProcess implements AutoCloseable {
+    static final int STORES = 100;
+
+    private static final String CA_FILE = "ca.pem";
+    private static final long EXIT_SECONDS = 30;
+
+    enum Gauge {
+        /** Live objects, which include the stacks of virtual threads, and direct buffers. */
+        LIVE_BYTES,
+        CONNECTED_DEVICES
+    }
+
+    private final Path folder;
+    private final Process process;
+    private final int port;
+
+    ServerProcess(Path folder) throws IOException {
+        this.folder = folder;
+        List<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.endsWith("UseCompactObjectHeaders"))
+                .toList();
+        process = new ProcessBuilder(ChildJava.command(ServerProcess.class, objectLayout, folder.toString()))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        port = (int) readNumber();
+    }
+
+    int port() {
+        return port;
+    }
+
+    /** Makes TLS sockets that trust this server's CA. */
+    SocketFactory sockets() {
+        return TrustedCertificates.read(folder.resolve(CA_FILE)).getSocketFactory();
+    }
+
+    long read(Gauge gauge) throws IOException {
+        process.outputWriter(UTF_8).append(gauge.name()).append('\n').flush();
+        return readNumber();
+    }
+
+    Duration processorTime() {
+        return process.info()
+                .totalCpuDuration()
+                .orElseThrow(() -> new BenchmarkFailure("cannot read the processor time of the server process"));
+    }
+
+    private long readNumber() throws IOException {
+        String line = process.inputReader(UTF_8).readLine();
+        if (line == null) {
+            throw new BenchmarkFailure("the server process has ended; its error is above");
+        }
+        return Long.parseLong(line);
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.getOutputStream().close();
+        try {
+            process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    /** The process itself. */
+    public static void main(String[] arguments) throws IOException {
+        PrintStream out = new PrintStream(System.out, true, UTF_8);
+        System.setOut(System.err); // a log may go there
+        Path folder = Path.of(arguments[0]);
+        try (BenchServer server = new BenchServer(folder, new TlsChoice.FromOwnAuthority(List.of()))) {
+            server.insertOrders(IntStream.range(0, STORES)
+                    .mapToObj(store ->
+                            Value.Struct.builder().put("store", Value.of(store)).build())
+                    .toList());
+            server.database().sync().start(List.of(), List.of());
+            CertificateAuthority authority =
+                    CertificateAuthority.open(server.database().directory(), BenchServer.DATABASE);
+            Files.writeString(folder.resolve(CA_FILE), Pem.of(authority.certificate()));
+            out.println(server.port());
+            new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                    .lines()
+                    .forEach(line -> out.println(measure(Gauge.valueOf(line), server)));
+        }
+    }
+
+    private static long measure(Gauge gauge, BenchServer server) {
+        return switch (gauge) {
+            // Several collections in a row could outlast the keepalive timeout.
+            case LIVE_BYTES ->
+                Heap.afterOneCollection().bytes()
+                        + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                                .sum();
+            case CONNECTED_DEVICES -> server.count("system:sync_peers WHERE status = 'Connected'");
+        };
+    }
+}

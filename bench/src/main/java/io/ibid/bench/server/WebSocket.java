@@ -1,0 +1,55 @@
+package io.ibid.bench.server;
+
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import javax.net.SocketFactory;
+
+/** A minimal WebSocket client for unfragmented binary messages below 64 KiB. Confined to one thread, except for {@link #close}. */
+final class WebSocket implements Closeable {
+    private static final int FINAL_BINARY = 0x82;
+    private static final int MASKED = 0x80;
+    private static final int LENGTH_16_BITS = 126;
+    private static final int MASK_BYTES = 4;
+
+    private final HttpConnection connection;
+
+    WebSocket(SocketFactory sockets, int port, String path) throws IOException {
+        connection = new HttpConnection(sockets, port);
+        try {
+            connection.upgradeToWebSocket(path);
+        } catch (IOException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    byte[] receive() throws IOException {
+        DataInputStream in = connection.input();
+        int type = in.readUnsignedByte();
+        int length = in.readUnsignedByte();
+        if (type != FINAL_BINARY || length > LENGTH_16_BITS) {
+            throw new IOException("unexpected WebSocket frame of type " + type + " and length code " + length);
+        }
+        byte[] message = new byte[length == LENGTH_16_BITS ? in.readUnsignedShort() : length];
+        in.readFully(message);
+        return message;
+    }
+
+    /** The mask is zero, which leaves the message as it is. */
+    void send(byte[] message) throws IOException {
+        boolean isShort = message.length < LENGTH_16_BITS;
+        ByteBuffer frame = ByteBuffer.allocate((isShort ? 2 : 4) + MASK_BYTES + message.length);
+        frame.put((byte) FINAL_BINARY).put((byte) (MASKED | (isShort ? message.length : LENGTH_16_BITS)));
+        if (!isShort) {
+            frame.putShort((short) message.length);
+        }
+        connection.write(frame.putInt(0).put(message).array());
+    }
+
+    @Override
+    public void close() throws IOException {
+        connection.close();
+    }
+}

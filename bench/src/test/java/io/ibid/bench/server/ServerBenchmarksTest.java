@@ -1,0 +1,80 @@
+package io.ibid.bench.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ServerBenchmarksTest {
+    private static final Duration TURN = Duration.ofMillis(20);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void the_rows_have_the_names_that_scripts_ask_for() {
+        assertThat(ServerBenchmarks.all())
+                .extracting(Benchmark::name)
+                .containsExactly("server/reads", "server/writes", "server/idle-devices");
+    }
+
+    @Test
+    void reads_report_throughput_and_latency_beside_bare_helidon() throws IOException, InterruptedException {
+        List<Measurement> lines = new ReadsBenchmark("reads", 50, TURN).run(Settings.trial(folder));
+
+        assertThat(lines)
+                .extracting(Measurement::bench, Measurement::reference)
+                .containsExactly(
+                        tuple("reads", "helidon"), tuple("reads-p50", "helidon"), tuple("reads-p99", "helidon"));
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
+        assertThat(lines.get(1).value()).isLessThanOrEqualTo(lines.get(2).value());
+    }
+
+    @Test
+    void writes_report_throughput_and_latency_beside_group_commit() throws IOException, InterruptedException {
+        List<Measurement> lines = new WritesBenchmark("writes", TURN).run(Settings.trial(folder));
+
+        assertThat(lines)
+                .extracting(Measurement::bench, Measurement::reference)
+                .containsExactly(
+                        tuple("writes", "group-commit"),
+                        tuple("writes", "helidon+group-commit"),
+                        tuple("writes-p50", "group-commit"),
+                        tuple("writes-p99", "group-commit"));
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
+    }
+
+    @Test
+    void an_unexpected_response_fails_the_row() {
+        try (BareHelidon helidon = new BareHelidon("{\"items\":[]}", body -> {})) {
+            Load load = Load.overHttp(TURN, helidon.port(), number -> "{}", "\"items\":[{");
+
+            assertThatThrownBy(() -> load.measure(0))
+                    .isInstanceOf(BenchmarkFailure.class)
+                    .hasMessageContaining("the response lacks");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void light_devices_log_in_and_sync_with_a_real_server() throws IOException, InterruptedException {
+        List<Measurement> lines =
+                new IdleDevicesBenchmark("idle", 20, Duration.ofMillis(100)).run(Settings.trial(folder));
+
+        assertThat(lines).extracting(Measurement::bench).containsExactly("idle", "idle-cpu", "idle-connect");
+        assertThat(lines.getFirst().value()).isPositive();
+    }
+}
