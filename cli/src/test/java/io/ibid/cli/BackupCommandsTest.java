@@ -270,6 +270,28 @@ class BackupCommandsTest {
     }
 
     @Test
+    void a_url_narrows_a_backup_and_a_main_database_restored_alone_can_drop_the_others() {
+        try (Served served = new Served("data")) {
+            succeeded(remote(KEY, "databases", "create", "shop"));
+            assertThat(succeeded(ibid("backup", path("shop"), "--url", url() + "/shop", "--api-key", KEY)))
+                    .contains("shop at")
+                    .doesNotContain("demo at");
+            assertThat(succeeded(ibid("backup", path("main"), "--url", url() + "/demo/", "--api-key", KEY)))
+                    .contains("demo at")
+                    .doesNotContain("shop at");
+        }
+        restore("main", "alone");
+        try (Served served = new Served("alone")) {
+            assertThat(succeeded(remote(KEY, "databases", "list", "--format", "json"))).contains("or drop the database");
+            succeeded(remote(KEY, "databases", "drop", "shop"));
+        }
+        try (Served served = new Served("alone")) {
+            assertThat(succeeded(remote(KEY, "databases", "list"))).doesNotContain("shop");
+            succeeded(remote(KEY, "backup", path("all")));
+        }
+    }
+
+    @Test
     void the_operator_backs_up_all_databases_with_keys_and_settings_and_an_admin_only_its_own() throws IOException {
         String admin;
         try (Served served = new Served("data")) {

@@ -41,8 +41,7 @@ public final class BackupHandler {
     }
 
     public void send(Exchange exchange) {
-        boolean isWholeServer = !hasOption(exchange, "scope", "database")
-                && exchange.principal().role().includes(Role.OPERATOR);
+        boolean isWholeServer = isForWholeServer(exchange);
         boolean hasInlineErrors = hasOption(exchange, "errors", "inline");
         List<BackupSource> sources = new ArrayList<>();
         try {
@@ -65,6 +64,14 @@ public final class BackupHandler {
             running.decrementAndGet();
             sources.forEach(BackupSource::close);
         }
+    }
+
+    /** A host name that names the main database narrows nothing, because it may be the server's only name. */
+    private boolean isForWholeServer(Exchange exchange) {
+        return !hasOption(exchange, "scope", "database")
+                && !exchange.hasDatabaseInPath()
+                && exchange.database().equals(databases.main())
+                && exchange.principal().role().includes(Role.OPERATOR);
     }
 
     /** Whether the query has the parameter, which takes only one value. */

@@ -106,6 +106,11 @@ public final class Exchange {
         return database;
     }
 
+    /** Whether the path begins with the id of a database. */
+    public boolean hasDatabaseInPath() {
+        return target.hasDatabaseInPath();
+    }
+
     /** Whether the path or the host name names a database. */
     public boolean namesDatabase() {
         return target.database() != null;

@@ -21,6 +21,7 @@ record Target(
         List<String> segments,
         List<Route> routes,
         @Nullable HostedDatabase database,
+        boolean hasDatabaseInPath,
         @Nullable Failure problem) {
     /** The scheme and host with which a request line in absolute form begins. */
     private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/]*/?");
@@ -32,7 +33,7 @@ record Target(
         try {
             return resolve(path, host, table, databases);
         } catch (Refusal unavailable) {
-            return new Target(List.of(), List.of(), null, unavailable.failure());
+            return new Target(List.of(), List.of(), null, false, unavailable.failure());
         }
     }
 
@@ -40,19 +41,19 @@ record Target(
         List<String> segments = RouteTable.segments(path);
         List<Route> routes = table.matching(segments);
         if (!routes.isEmpty()) {
-            return new Target(segments, routes, databases.findByHost(host), null);
+            return new Target(segments, routes, databases.findByHost(host), false, null);
         }
         List<String> rest = segments.subList(1, segments.size());
         routes = table.matching(rest);
         HostedDatabase named = databases.find(segments.getFirst());
         if (named != null && !routes.isEmpty()) {
-            return new Target(rest, routes, named, null);
+            return new Target(rest, routes, named, true, null);
         }
         boolean needsDatabase = !routes.isEmpty() || rest.equals(List.of("_ditto"));
         String problem = named == null && needsDatabase
                 ? "this server has no database " + segments.getFirst()
                 : nothingAt(path, named == null ? segments : rest);
-        return new Target(segments, List.of(), null, Failure.notFound(problem));
+        return new Target(segments, List.of(), null, false, Failure.notFound(problem));
     }
 
     private static String nothingAt(String path, List<String> segments) {
