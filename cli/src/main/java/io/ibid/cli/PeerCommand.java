@@ -102,7 +102,7 @@ final class PeerCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (http == null) {
-            options.requireNoHttpOptions(spec);
+            options.requireNoHttpOptions();
         }
         Address httpAddress = http == null ? null : Address.of("--http", http);
         List<String> listeners = listen.stream()

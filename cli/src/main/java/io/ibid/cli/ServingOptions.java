@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
@@ -14,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
@@ -37,13 +35,13 @@ final class ServingOptions {
                     "The id of the database, which is a folder of that name in DIR. Remote peers must use the same id. Default: demo.")
     private String databaseId;
 
+    /** {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another server. */
     @Option(
             names = "--api-key",
             paramLabel = "KEY",
-            description =
-                    "The key that HTTP clients must show, 16 characters or more. Default: one is made at the first start"
-                            + " and shown once.")
-    @Secret
+            description = "The operator key of the HTTP API, 16 characters or more. Default: the variable IBID_OPERATOR_KEY, or a key"
+                    + " that is generated at the first start and shown once.")
+    @Secret(variable = "IBID_OPERATOR_KEY")
     private @Nullable String apiKey;
 
     @Option(
@@ -86,9 +84,8 @@ final class ServingOptions {
     }
 
     /** Refuses the options of the HTTP port on a peer that has none. */
-    void requireNoHttpOptions(CommandSpec command) {
-        // IBID_API_KEY may be set for the client commands.
-        if (apiKey != null && !Configuration.isFromEnvironment(command, "--api-key")) {
+    void requireNoHttpOptions() {
+        if (apiKey != null) {
             throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
         }
         if (tls.isGiven() || traffic.isGiven()) {

@@ -87,7 +87,7 @@ final class ServingProcess implements AutoCloseable {
         String generated = server.generatedApiKey();
         if (generated != null) {
             err.println(
-                    "The API key of this server is " + generated + " (it is shown this once; --api-key sets another).");
+                    "The API key of this server is " + generated + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
         }
     }
 

@@ -134,7 +134,7 @@ class ConfigurationTest {
         assertThat(text(serve, "--api-key") + " " + text(serve, "--dev-token")).isEqualTo(SECRET + " 007");
 
         Files.delete(folder.resolve("key")); // an overridden file is not read
-        environment.put("IBID_API_KEY", "--@x=y z");
+        environment.put("IBID_OPERATOR_KEY", "--@x=y z");
         assertThat(text(parse("serve", "--config", file), "--api-key")).isEqualTo("--@x=y z");
         assertThat(text(parse("serve", "--config", file, "--api-key-file", write("other", "flag")), "--api-key"))
                 .isEqualTo("flag");
@@ -204,11 +204,11 @@ class ConfigurationTest {
 
     @Test
     void a_misspelled_variable_gets_a_warning_and_others_are_left_alone() {
-        environment.putAll(Map.of("IBID_API_KY", SECRET, "IBID_JAVA_OPTIONS", "-Xmx1g", "IBID_SERVICE_HOST", "x"));
+        environment.putAll(Map.of("IBID_OPERATOR_KY", SECRET, "IBID_JAVA_OPTIONS", "-Xmx1g", "IBID_SERVICE_HOST", "x"));
         parse("serve", "--data", "d");
         assertThat(err.toString().lines())
                 .containsExactly(
-                        "warning: the environment variable IBID_API_KY has no effect; did you mean IBID_API_KEY?");
+                        "warning: the environment variable IBID_OPERATOR_KY has no effect; did you mean IBID_OPERATOR_KEY?");
     }
 
     @Test
@@ -216,6 +216,28 @@ class ConfigurationTest {
         environment.put("IBID_API_KEY", SECRET);
         assertThat(refusal("peer", "--data", folder.toString(), "--listen", "nowhere"))
                 .startsWith("error: --listen");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"serve", "peer"})
+    void the_api_key_of_the_client_commands_never_becomes_the_operator_key(String command) throws IOException {
+        environment.put("IBID_API_KEY", SECRET);
+        assertThat(text(parse(command, "--data", "d"), "--api-key")).isEqualTo("null");
+        String file = write("a.yaml", "data: d\napi-key: from-the-file\n");
+        assertThat(text(parse(command, "--config", file), "--api-key")).isEqualTo("from-the-file");
+        assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void a_development_token_alone_gets_a_warning_about_the_peer_port() throws IOException {
+        String warning = "warning: --dev-token does not guard the --peer port";
+        // A file in place of the data folder ends each start after the warning, before a port opens.
+        environment.put("IBID_DATA", write("occupied", ""));
+        assertThat(refusal("serve", "--dev-token=t")).startsWith(warning).contains("occupied");
+        assertThat(refusal("serve")).doesNotContain(warning).contains("occupied");
+        assertThat(refusal("serve", "--dev-token=t", "--auth-webhook=staff=http://127.0.0.1:1"))
+                .doesNotContain(warning)
+                .contains("occupied");
     }
 
     @Test

@@ -63,13 +63,6 @@ public final class Configuration implements IParameterPreprocessor {
         spec.preprocessor(new Configuration(environment));
     }
 
-    /** Whether the option has its value from its environment variable. */
-    public static boolean isFromEnvironment(CommandSpec command, String flag) {
-        return settingsOf(command).stream()
-                .anyMatch(setting -> setting.key().flag().equals(flag)
-                        && setting.origin().equals(setting.key().variable()));
-    }
-
     /** Removes the command's secrets from a message. */
     public static String redact(CommandSpec command, String message) {
         String redacted = message;

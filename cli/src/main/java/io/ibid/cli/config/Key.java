@@ -34,11 +34,18 @@ record Key(OptionSpec option) {
     }
 
     String variable() {
-        return VARIABLE_PREFIX + name().replace('-', '_').toUpperCase(Locale.ROOT);
+        Secret secret = secret();
+        return secret != null && !secret.variable().isEmpty()
+                ? secret.variable()
+                : VARIABLE_PREFIX + name().replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     boolean isSecret() {
-        return option.userObject() instanceof AnnotatedElement field && field.isAnnotationPresent(Secret.class);
+        return secret() != null;
+    }
+
+    private @Nullable Secret secret() {
+        return option.userObject() instanceof AnnotatedElement field ? field.getAnnotation(Secret.class) : null;
     }
 
     /** The secret whose value is in the file that this key names; null for every other key. */

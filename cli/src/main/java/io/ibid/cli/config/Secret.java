@@ -11,4 +11,7 @@ import java.lang.annotation.Target;
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
-public @interface Secret {}
+public @interface Secret {
+    /** The environment variable of the option, if the one derived from its name has another use. */
+    String variable() default "";
+}
