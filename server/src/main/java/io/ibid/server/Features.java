@@ -4,6 +4,7 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
+import io.ibid.server.filter.TrafficPolicy;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -54,6 +55,7 @@ final class Features {
     final RouteTable routes = new RouteTable();
     final List<Filter> filters = new ArrayList<>();
     final WsRouting.Builder sockets = WsRouting.builder();
+    final TrafficPolicy.Guards traffic;
     final AuditLog audit;
     final Drain drain;
 
@@ -73,6 +75,7 @@ final class Features {
         this.options = options;
         this.databases = databases;
         this.closeOnStop = closeOnStop;
+        this.traffic = options.traffic().newGuards();
         this.audit = new AuditLog(databases.main().open().directory().resolve(LogRouter.FOLDER), options.clock());
         this.drain = new Drain(databases);
         this.metrics = new Metrics(databases, audit);
@@ -172,11 +175,11 @@ final class Features {
     /** The outermost filter comes first. */
     private void addFilters() {
         filters.add(metrics);
-        filters.addAll(options.traffic().beforeAuthentication());
+        filters.addAll(traffic.beforeAuthentication());
         filters.add(drain);
         filters.add(new FailureAudit(audit));
         filters.add(new Authentication(verifiers));
-        filters.addAll(options.traffic().afterAuthentication());
+        filters.addAll(traffic.afterAuthentication());
         Path staticContent = options.staticContent();
         if (staticContent != null) {
             filters.add(new StaticFiles(staticContent));

@@ -83,7 +83,8 @@ public final class Server implements HttpServer {
                     options.tls().certificates(options.host(), main, options.clock()),
                     options.limits(),
                     dispatcher,
-                    features.sockets);
+                    features.sockets,
+                    features.traffic.upgrades());
         } catch (RuntimeException e) {
             closeFeatures();
             databases.close();

@@ -2,6 +2,7 @@ package io.ibid.server.api;
 
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
+import io.ibid.server.http.BlockInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.apache.james.mime4j.MimeException;
@@ -18,7 +19,7 @@ import org.apache.james.mime4j.stream.RecursionMode;
  * Streams the field {@code file} of a {@code multipart/form-data} body, and skips the other fields. It ends only when the rest of the body
  * has proved valid, so the file of a truncated form is never stored. A bad form throws a {@link Refusal} with the status 400.
  */
-final class MultipartFile extends InputStream {
+final class MultipartFile extends BlockInputStream {
     private static final MimeConfig STRICT = MimeConfig.custom()
             .setStrictParsing(true)
             .setMaxContentLen(-1)
@@ -68,12 +69,6 @@ final class MultipartFile extends InputStream {
                         .stream()
                         .anyMatch(parameter ->
                                 parameter.getName().equalsIgnoreCase("name") && "file".equals(parameter.getValue()));
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

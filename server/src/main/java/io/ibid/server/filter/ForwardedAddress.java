@@ -1,5 +1,6 @@
 package io.ibid.server.filter;
 
+import io.helidon.http.Headers;
 import io.helidon.http.HeaderNames;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
@@ -23,9 +24,12 @@ public final class ForwardedAddress implements Filter {
 
     @Override
     public void apply(Exchange exchange, Runnable next) {
-        List<String> headers = exchange.request().headers().all(HeaderNames.X_FORWARDED_FOR, List::of);
-        exchange.setClientAddress(client(exchange.clientAddress(), String.join(",", headers)));
+        exchange.setClientAddress(client(exchange.clientAddress(), exchange.request().headers()));
         next.run();
+    }
+
+    InetAddress client(InetAddress connected, Headers headers) {
+        return client(connected, String.join(",", headers.all(HeaderNames.X_FORWARDED_FOR, List::of)));
     }
 
     InetAddress client(InetAddress connected, String forwardedFor) {

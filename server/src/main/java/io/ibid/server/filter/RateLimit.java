@@ -64,7 +64,16 @@ public final class RateLimit implements Filter {
 
     @Override
     public void apply(Exchange exchange, Runnable next) {
-        String bucket = client.apply(exchange);
+        take(client.apply(exchange));
+        next.run();
+    }
+
+    /** Counts a request of an address that does not pass through the filters. */
+    void count(InetAddress address) {
+        take(network(address));
+    }
+
+    private void take(@Nullable String bucket) {
         long waitNanos = bucket == null ? 0 : buckets.take(bucket);
         if (waitNanos > 0) {
             long seconds = Math.ceilDiv(waitNanos, TimeUnit.SECONDS.toNanos(1));
@@ -76,6 +85,5 @@ public final class RateLimit implements Filter {
                     .with("Retry-After", Long.toString(seconds))
                     .refusal();
         }
-        next.run();
     }
 }

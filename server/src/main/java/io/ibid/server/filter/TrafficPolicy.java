@@ -1,5 +1,6 @@
 package io.ibid.server.filter;
 
+import io.ibid.server.http.UpgradeGuard;
 import io.ibid.server.routing.Filter;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,20 +21,23 @@ public record TrafficPolicy(
         @Nullable Rate perKey) {
     public static final TrafficPolicy DEFAULT = new TrafficPolicy(List.of(Cors.ANY), List.of(), null, null);
 
-    /** The filters that go before authentication. CORS precedes the limit, so that a page can read a 429. */
-    public List<Filter> beforeAuthentication() {
-        List<Filter> filters = new ArrayList<>();
-        if (!proxies.isEmpty()) {
-            filters.add(new ForwardedAddress(proxies));
-        }
-        filters.add(new Cors(origins));
-        if (perAddress != null) {
-            filters.add(RateLimit.perAddress(perAddress));
-        }
-        return filters;
-    }
+    /** What enforces a policy for one server. */
+    public record Guards(List<Filter> beforeAuthentication, List<Filter> afterAuthentication, UpgradeGuard upgrades) {}
 
-    public List<Filter> afterAuthentication() {
-        return perKey == null ? List.of() : List.of(RateLimit.perKey(perKey));
+    /** CORS precedes the limit, so that a page can read a 429. An address has one limit for its requests and its WebSockets. */
+    public Guards newGuards() {
+        ForwardedAddress forwarded = new ForwardedAddress(proxies);
+        List<Filter> before = new ArrayList<>();
+        if (!proxies.isEmpty()) {
+            before.add(forwarded);
+        }
+        before.add(new Cors(origins));
+        UpgradeGuard upgrades = UpgradeGuard.NONE;
+        if (perAddress != null) {
+            RateLimit limit = RateLimit.perAddress(perAddress);
+            before.add(limit);
+            upgrades = (connected, headers) -> limit.count(forwarded.client(connected, headers));
+        }
+        return new Guards(before, perKey == null ? List.of() : List.of(RateLimit.perKey(perKey)), upgrades);
     }
 }

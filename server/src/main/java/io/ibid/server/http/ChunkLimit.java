@@ -70,7 +70,7 @@ final class ChunkLimit {
     }
 
     /** Closing it leaves the body open, whose own close would read the next chunk. */
-    private final class Chunks extends InputStream {
+    private final class Chunks extends BlockInputStream {
         private final InputStream body;
 
         /** Of the current chunk; negative after the last one. */
@@ -78,12 +78,6 @@ final class ChunkLimit {
 
         Chunks(InputStream body) {
             this.body = body;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

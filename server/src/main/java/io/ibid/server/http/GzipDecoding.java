@@ -72,7 +72,7 @@ final class GzipDecoding implements ContentEncoding {
     }
 
     /** Reads the body to its very end, and refuses damaged data with 400. */
-    private static final class Inflating extends InputStream {
+    private static final class Inflating extends BlockInputStream {
         private final InputStream compressed;
         private @Nullable InputStream inflated;
 
@@ -87,12 +87,6 @@ final class GzipDecoding implements ContentEncoding {
                 @Override
                 public void close() {}
             };
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

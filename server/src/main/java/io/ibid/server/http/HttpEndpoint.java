@@ -45,7 +45,8 @@ public final class HttpEndpoint implements AutoCloseable {
             @Nullable CertificateSource certificates,
             Limits limits,
             Handler requests,
-            WsRouting.Builder sockets) {
+            WsRouting.Builder sockets,
+            UpgradeGuard upgrades) {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
@@ -68,7 +69,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
                 .addProtocol(
-                        Http1Config.builder().addReceiveListener(readTimeout).build())
+                        Http1Config.builder().addReceiveListener(new GuardedUpgrades(readTimeout, upgrades)).build())
                 .addProtocol(WsConfig.create())
                 .directHandlers(PlainErrors.handlers(readTimeout, limits))
                 .addRouting(HttpRouting.builder().addFilter(readTimeout).any(requests))

@@ -66,6 +66,7 @@ final class PlainErrors implements DirectHandler {
             case 404 -> Failure.notFound(description);
             case 413 ->
                 request.path().endsWith("/attachments/upload") ? limits.attachmentTooLarge() : limits.bodyTooLarge();
+            case 429 -> new Failure(429, "http/too-many-requests", description);
             case 500 -> new Failure(500, "internal", "internal error, see the server's log");
             case 503 -> new Failure(503, "http/unavailable", description);
             case 505 -> new Failure(505, "http/bad-request", "HTTP/1.0 is not supported; use HTTP/1.1");

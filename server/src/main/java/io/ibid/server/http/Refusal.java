@@ -1,5 +1,10 @@
 package io.ibid.server.http;
 
+import io.helidon.http.DirectHandler;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.RequestException;
+import io.helidon.http.Status;
+
 /** Ends a request with a {@link Failure}. Flow, not an accident: it has no stack trace. */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -13,5 +18,15 @@ public final class Refusal extends RuntimeException {
 
     public Failure failure() {
         return failure;
+    }
+
+    /** This refusal in the form that the web server sends in place of a WebSocket upgrade. */
+    public RequestException ofUpgrade() {
+        RequestException.Builder refused = RequestException.builder()
+                .type(DirectHandler.EventType.OTHER)
+                .status(Status.create(failure.status()))
+                .message(failure.description());
+        failure.headers().forEach((name, value) -> refused.header(HeaderValues.create(name, value)));
+        return refused.build();
     }
 }

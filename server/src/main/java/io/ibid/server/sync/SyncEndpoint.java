@@ -2,13 +2,11 @@ package io.ibid.server.sync;
 
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 
+import io.ibid.peer.runtime.thread.Watchdog;
 import io.helidon.common.buffers.BufferData;
-import io.helidon.http.DirectHandler;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
-import io.helidon.http.RequestException;
-import io.helidon.http.Status;
 import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
@@ -22,8 +20,6 @@ import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the WebSockets at {@code /_ditto} and {@code /<database>/_ditto}, and gives each to its database: the one that its path or host name names, or else the one that its HELLO names. */
@@ -58,12 +54,7 @@ public final class SyncEndpoint {
             }
             return named;
         } catch (Refusal refusal) {
-            Failure failure = refusal.failure();
-            throw RequestException.builder()
-                    .type(DirectHandler.EventType.OTHER)
-                    .status(Status.create(failure.status()))
-                    .message(failure.description())
-                    .build();
+            throw refusal.ofUpgrade();
         }
     }
 
@@ -86,22 +77,12 @@ public final class SyncEndpoint {
 
         /** Stands in for the socket until the first message names the database. A device sends its HELLO without waiting for ours. */
         private final class AwaitingHello implements WsListener {
-            private final CompletableFuture<Boolean> spoke = new CompletableFuture<>();
+            /** An interrupt closes the connection. */
+            private final Watchdog timeout = new Watchdog(HANDSHAKE_TIMEOUT_MS, Thread.currentThread()::interrupt);
             private final Headers upgrade;
 
             AwaitingHello(Headers upgrade) {
                 this.upgrade = upgrade;
-            }
-
-            @Override
-            public void onOpen(WsSession session) {
-                Thread reading = Thread.currentThread();
-                var unused = spoke.completeOnTimeout(false, HANDSHAKE_TIMEOUT_MS.value(), TimeUnit.MILLISECONDS)
-                        .thenAccept(inTime -> {
-                            if (!inTime) {
-                                reading.interrupt(); // closes the connection
-                            }
-                        });
             }
 
             @Override
@@ -116,7 +97,7 @@ public final class SyncEndpoint {
             }
 
             private WsListener open(HostedDatabase database, WsSession session) {
-                spoke.complete(true);
+                timeout.close();
                 socket = socketOf(database, upgrade);
                 socket.onOpen(session);
                 return socket;

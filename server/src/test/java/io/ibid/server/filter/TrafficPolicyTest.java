@@ -2,6 +2,10 @@ package io.ibid.server.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletionException;
+import java.net.http.WebSocketHandshakeException;
+import java.net.http.WebSocket;
+import java.net.URI;
 import io.ibid.core.threshold.ListenerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.RealServer;
@@ -113,6 +117,33 @@ public class TrafficPolicyTest {
             assertThat(send(server, "POST", EXECUTE, FORWARDED, "2001:db8:0:1::1")
                             .statusCode())
                     .isEqualTo(statusOfAnother);
+        }
+    }
+
+    private static HttpResponse<?> refusedUpgrade(RealServer server, String client) {
+        try {
+            server.client
+                    .newWebSocketBuilder()
+                    .header(FORWARDED, client)
+                    .buildAsync(URI.create("ws://127.0.0.1:" + server.http.port() + "/_ditto"), new WebSocket.Listener() {})
+                    .join()
+                    .abort();
+            return null;
+        } catch (CompletionException refused) {
+            return ((WebSocketHandshakeException) refused.getCause()).getResponse();
+        }
+    }
+
+    @Test
+    void opening_a_websocket_counts_as_a_request_of_its_address(@TempDir Path folder) throws Exception {
+        TrafficPolicy policy = new TrafficPolicy(List.of(), networks("127.0.0.1"), TWO_AN_HOUR, null);
+        try (RealServer server = new RealServer(folder, options -> options.traffic(policy))) {
+            assertThat(refusedUpgrade(server, "192.0.2.1")).isNull();
+            assertThat(send(server, "POST", EXECUTE, FORWARDED, "192.0.2.1").statusCode()).isEqualTo(401);
+            HttpResponse<?> limited = refusedUpgrade(server, "192.0.2.1");
+            assertThat(limited.statusCode()).isEqualTo(429);
+            assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(1L, 1_800L);
+            assertThat(refusedUpgrade(server, "192.0.2.2")).isNull();
         }
     }
 
