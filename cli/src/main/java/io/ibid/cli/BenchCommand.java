@@ -1,8 +1,8 @@
 package io.ibid.cli;
 
+import picocli.CommandLine.Mixin;
 import io.ibid.bench.Bench;
 import io.ibid.bench.Benchmark;
-import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,12 +28,8 @@ final class BenchCommand implements Callable<Integer> {
             description = "Benchmarks (store/open) or groups of them (store). Default: all.")
     private List<String> names = List.of();
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: a table, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Option(names = "--long", description = "Use the large data sizes.")
     private boolean large;
@@ -69,7 +65,7 @@ final class BenchCommand implements Callable<Integer> {
         if (rounds < Bench.ROUNDS_MIN) {
             throw CommandFailure.usage("--rounds must be at least " + Bench.ROUNDS_MIN);
         }
-        Bench.Options options = new Bench.Options(names, format == OutputFormat.JSON, large, rounds, csv, folder);
+        Bench.Options options = new Bench.Options(names, format.isJson(), large, rounds, csv, folder);
         return Bench.run(
                 options, spec.commandLine().getOut(), spec.commandLine().getErr());
     }

@@ -1,6 +1,6 @@
 package io.ibid.cli;
 
-import io.ibid.cli.results.OutputFormat;
+import picocli.CommandLine.Mixin;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;
@@ -43,12 +43,8 @@ final class CheckCommand implements Callable<Integer> {
             description = "The database id, which is also its folder in DIR. Default: demo.")
     private String databaseId;
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: plain lines, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Option(
             names = "--salvage",
@@ -75,7 +71,7 @@ final class CheckCommand implements Callable<Integer> {
             throw CommandFailure.failure("the database " + databaseId + " in " + data + " is damaged: "
                     + Count.of(findings.size(), "fault") + remedy);
         }
-        if (format == OutputFormat.TABLE) {
+        if (!format.isJson()) {
             spec.commandLine().getOut().println("the database " + databaseId + " in " + data + " is whole");
         }
         return 0;
@@ -127,6 +123,6 @@ final class CheckCommand implements Callable<Integer> {
     private void print(String text, Value.Struct json) {
         spec.commandLine()
                 .getOut()
-                .println(format == OutputFormat.TABLE ? Printable.lines(text) : Printable.json(json));
+                .println(format.isJson() ? Printable.json(json) : Printable.lines(text));
     }
 }

@@ -1,10 +1,7 @@
 package io.ibid.cli;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.results.OutputFormat;
-import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -13,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -52,12 +48,8 @@ final class DatabasesCommand implements Callable<Integer> {
     @Mixin
     private ServerChoice server = new ServerChoice();
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: text for people, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Spec
     private CommandSpec spec;
@@ -93,7 +85,7 @@ final class DatabasesCommand implements Callable<Integer> {
         if (id != null) {
             throw CommandFailure.usage("databases list takes no id");
         }
-        new ResultPrinter(spec.commandLine().getOut(), spec.commandLine().getErr(), format, Console.columns())
+        format.printer(spec.commandLine())
                 .printList(api.call("GET", "databases", null).get("databases"), List.of("id", "main"));
     }
 
@@ -101,7 +93,7 @@ final class DatabasesCommand implements Callable<Integer> {
         spec.commandLine()
                 .getOut()
                 .println(
-                        format == OutputFormat.JSON
+                        format.isJson()
                                 ? Printable.json(database)
                                 : verb + " the database " + Printable.json(database.get("id")));
     }

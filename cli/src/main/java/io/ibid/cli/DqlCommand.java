@@ -2,14 +2,11 @@ package io.ibid.cli;
 
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,12 +39,8 @@ final class DqlCommand implements Callable<Integer> {
             description = "Values of the statement's :parameters, as one JSON object.")
     private String arguments;
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: a table, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Parameters(paramLabel = "STATEMENT", description = "The statement, in quotes.")
     private String statement;
@@ -57,9 +50,8 @@ final class DqlCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
         Value.Struct parsed = parseArguments(arguments);
-        ResultPrinter printer = new ResultPrinter(out, spec.commandLine().getErr(), format, Console.columns());
+        ResultPrinter printer = format.printer(spec.commandLine());
         try (StatementClient client = database.open();
                 Answer answer = client.execute(statement, parsed)) {
             printer.print(statement, answer, () -> "");

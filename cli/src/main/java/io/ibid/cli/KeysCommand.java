@@ -1,8 +1,6 @@
 package io.ibid.cli;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.results.OutputFormat;
-import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Printable;
@@ -80,12 +78,8 @@ final class KeysCommand implements Callable<Integer> {
                     "When a new key expires: a duration (90d, 12h, 30m, 45s), a date or time in ISO 8601, or never. Default: in one year.")
     private @Nullable String expires;
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: text for people, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Spec
     private CommandSpec spec;
@@ -102,7 +96,7 @@ final class KeysCommand implements Callable<Integer> {
                 case REVOKE -> {
                     Value.Struct key = api.call("DELETE", "keys/" + ApiClient.segment(name()), null);
                     out().println(
-                                    format == OutputFormat.JSON
+                                    format.isJson()
                                             ? Printable.json(key)
                                             : "revoked the key " + Printable.json(key.get("name")));
                 }
@@ -115,7 +109,7 @@ final class KeysCommand implements Callable<Integer> {
         if (name != null || positionalName != null) {
             throw CommandFailure.usage("keys list takes no name");
         }
-        new ResultPrinter(out(), spec.commandLine().getErr(), format, Console.columns())
+        format.printer(spec.commandLine())
                 .printList(
                         api.call("GET", "keys", null).get("keys"), List.of("name", "role", "createdAt", "expiresAt"));
     }
@@ -161,7 +155,7 @@ final class KeysCommand implements Callable<Integer> {
         if (permissions != null && "admin".equals(role)) {
             Console.warning(err, "a key with --permissions cannot administer the database, so it has the role write");
         }
-        out().println(format == OutputFormat.JSON ? Printable.json(created) : key);
+        out().println(format.isJson() ? Printable.json(created) : key);
         String expiry =
                 created.get("expiresAt") instanceof Value.Text(String time) ? "expires at " + time : "never expires";
         err.println("The key is shown only this once. It " + expiry + ".");

@@ -1,10 +1,7 @@
 package io.ibid.cli;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.results.OutputFormat;
-import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -63,12 +60,8 @@ final class RevocationsCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "A note for the list. Every device can read it.")
     private @Nullable String reason;
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: text for people, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Spec
     private CommandSpec spec;
@@ -83,8 +76,7 @@ final class RevocationsCommand implements Callable<Integer> {
                 case CREATE -> new Value.Array(List.of(api.call("POST", PATH, request())));
                 case LIST -> api.call("GET", PATH, null).get("revocations");
             };
-            CommandLine command = spec.commandLine();
-            new ResultPrinter(command.getOut(), command.getErr(), format, Console.columns())
+            format.printer(spec.commandLine())
                     .printList(rows, List.of("createdAt", "filter", "args", "reason", "_id"));
         }
         return 0;

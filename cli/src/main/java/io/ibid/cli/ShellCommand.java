@@ -1,14 +1,12 @@
 package io.ibid.cli;
 
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.shell.Shell;
 import io.ibid.cli.terminal.Console;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code ./ibid shell}: work with a database interactively. */
@@ -30,12 +28,8 @@ final class ShellCommand implements Callable<Integer> {
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: a table, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Spec
     private CommandSpec spec;
@@ -44,11 +38,11 @@ final class ShellCommand implements Callable<Integer> {
     public Integer call() {
         try (StatementClient client = database.open()) {
             if (Console.isInteractive()) {
-                Shell.atTerminal(client, format);
+                Shell.atTerminal(client, format.value());
                 return 0;
             }
             return Shell.script(
-                    System.in, spec.commandLine().getOut(), spec.commandLine().getErr(), client, format);
+                    System.in, spec.commandLine().getOut(), spec.commandLine().getErr(), client, format.value());
         }
     }
 }

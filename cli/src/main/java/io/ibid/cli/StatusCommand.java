@@ -3,7 +3,6 @@ package io.ibid.cli;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code ./ibid status}: who a running server or peer syncs with, and what it asks for. */
@@ -38,12 +36,8 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: tables, or one JSON object. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Spec
     private CommandSpec spec;
@@ -81,7 +75,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void print(Value.Struct status, PrintWriter out) {
-        if (format == OutputFormat.JSON) {
+        if (format.isJson()) {
             out.println(Printable.json(status));
             return;
         }

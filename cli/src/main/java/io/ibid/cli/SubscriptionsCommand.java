@@ -2,10 +2,8 @@ package io.ibid.cli;
 
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Console;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
@@ -59,12 +57,8 @@ final class SubscriptionsCommand implements Callable<Integer> {
             description = "Values of the query's :parameters, as one JSON object.")
     private String arguments;
 
-    @Option(
-            names = "--format",
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format: a table, or one JSON object per line. Default: table.")
-    private OutputFormat format;
+    @Mixin
+    private FormatOption format = new FormatOption();
 
     @Parameters(index = "0", paramLabel = "list|add|remove", description = "What to do.")
     private Action action;
@@ -81,7 +75,7 @@ final class SubscriptionsCommand implements Callable<Integer> {
         Value.Struct given = DqlCommand.parseArguments(arguments);
         try (StatementClient client = database.openServed()) {
             switch (action) {
-                case LIST -> list(client, out);
+                case LIST -> list(client);
                 case ADD -> {
                     Value.Struct row = Value.Struct.builder()
                             .put("query", Value.of(query()))
@@ -108,8 +102,8 @@ final class SubscriptionsCommand implements Callable<Integer> {
         return query;
     }
 
-    private void list(StatementClient client, PrintWriter out) {
-        ResultPrinter printer = new ResultPrinter(out, spec.commandLine().getErr(), format, Console.columns());
+    private void list(StatementClient client) {
+        ResultPrinter printer = format.printer(spec.commandLine());
         try (Answer answer = client.execute(LIST, Value.Struct.EMPTY)) {
             printer.print(LIST, answer, () -> "");
         }
