@@ -18,10 +18,8 @@ public final class Shops {
         server.createContext("/login", call -> {
             byte[] body = call.getRequestBody().readNBytes(1 << 17);
             boolean isSigned = isSigned(mac, call.getRequestHeaders().getFirst("ditto-signature"), body);
-            JsonNode user = isSigned
-                    ? JSON.readTree(Path.of(args[1]).toFile())
-                            .get(JSON.readTree(body).path("token").asText())
-                    : null;
+            JsonNode staff = JSON.readTree(Path.of(args[1]).toFile());
+            JsonNode user = isSigned ? staff.get(JSON.readTree(body).path("token").asText()) : null;
             call.sendResponseHeaders(isSigned ? 200 : 400, 0);
             JSON.writeValue(call.getResponseBody(), user == null ? Map.of("authenticated", false) : accept(user));
         });
@@ -42,14 +40,7 @@ public final class Shops {
     /** The shops go into the rule as JSON, so their names cannot change its meaning. */
     static Map<String, Object> accept(JsonNode user) {
         var rules = Map.of("queriesByCollection", Map.of("orders", List.of("_id.shop IN " + user.get("shops"))));
-        return Map.of(
-                "authenticated",
-                true,
-                "userID",
-                user.get("name"),
-                "expirationSeconds",
-                7 * 86_400,
-                "permissions",
-                Map.of("read", rules, "write", rules));
+        var rights = Map.of("read", rules, "write", rules);
+        return Map.of("authenticated", true, "userID", user.get("name"), "expirationSeconds", 7 * 86_400, "permissions", rights);
     }
 }
