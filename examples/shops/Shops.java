@@ -19,7 +19,8 @@ public final class Shops {
             byte[] body = call.getRequestBody().readNBytes(1 << 17);
             boolean isSigned = isSigned(mac, call.getRequestHeaders().getFirst("ditto-signature"), body);
             JsonNode staff = JSON.readTree(Path.of(args[1]).toFile());
-            JsonNode user = isSigned ? staff.get(JSON.readTree(body).path("token").asText()) : null;
+            JsonNode user =
+                    isSigned ? staff.get(JSON.readTree(body).path("token").asText()) : null;
             call.sendResponseHeaders(isSigned ? 200 : 400, 0);
             JSON.writeValue(call.getResponseBody(), user == null ? Map.of("authenticated", false) : accept(user));
         });
@@ -41,6 +42,14 @@ public final class Shops {
     static Map<String, Object> accept(JsonNode user) {
         var rules = Map.of("queriesByCollection", Map.of("orders", List.of("_id.shop IN " + user.get("shops"))));
         var rights = Map.of("read", rules, "write", rules);
-        return Map.of("authenticated", true, "userID", user.get("name"), "expirationSeconds", 7 * 86_400, "permissions", rights);
+        return Map.of(
+                "authenticated",
+                true,
+                "userID",
+                user.get("name"),
+                "expirationSeconds",
+                7 * 86_400,
+                "permissions",
+                rights);
     }
 }

@@ -56,7 +56,10 @@ final class BackupCommand implements Callable<Integer> {
             description = "A local data folder. No other process may have its databases open.")
     private @Nullable String data;
 
-    @Option(names = "--database", paramLabel = "ID", description = "Back up only this database, as a --url that names it does.")
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "Back up only this database, as a --url that names it does.")
     private @Nullable String database;
 
     @Option(names = "--force", description = "Replace FILE if it exists, once the new backup is complete.")

@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import picocli.CommandLine.Mixin;
 import io.ibid.bench.Bench;
 import io.ibid.bench.Benchmark;
 import io.ibid.cli.terminal.CommandFailure;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import picocli.CommandLine.Mixin;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -121,8 +121,6 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     private void print(String text, Value.Struct json) {
-        spec.commandLine()
-                .getOut()
-                .println(format.isJson() ? Printable.json(json) : Printable.lines(text));
+        spec.commandLine().getOut().println(format.isJson() ? Printable.json(json) : Printable.lines(text));
     }
 }

@@ -6,7 +6,6 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,8 +75,7 @@ final class RevocationsCommand implements Callable<Integer> {
                 case CREATE -> new Value.Array(List.of(api.call("POST", PATH, request())));
                 case LIST -> api.call("GET", PATH, null).get("revocations");
             };
-            format.printer(spec.commandLine())
-                    .printList(rows, List.of("createdAt", "filter", "args", "reason", "_id"));
+            format.printer(spec.commandLine()).printList(rows, List.of("createdAt", "filter", "args", "reason", "_id"));
         }
         return 0;
     }

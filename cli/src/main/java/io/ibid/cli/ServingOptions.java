@@ -39,8 +39,9 @@ final class ServingOptions {
     @Option(
             names = "--api-key",
             paramLabel = "KEY",
-            description = "The operator key of the HTTP API, 16 characters or more. Default: the variable IBID_OPERATOR_KEY, or a key"
-                    + " that is generated at the first start and shown once.")
+            description =
+                    "The operator key of the HTTP API, 16 characters or more. Default: the variable IBID_OPERATOR_KEY, or a key"
+                            + " that is generated at the first start and shown once.")
     @Secret(variable = "IBID_OPERATOR_KEY")
     private @Nullable String apiKey;
 

@@ -86,8 +86,8 @@ final class ServingProcess implements AutoCloseable {
         ready.append(" http=").append(server.scheme()).append("://").append(new Address(server.host(), server.port()));
         String generated = server.generatedApiKey();
         if (generated != null) {
-            err.println(
-                    "The API key of this server is " + generated + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
+            err.println("The API key of this server is " + generated
+                    + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
         }
     }
 

@@ -282,7 +282,8 @@ class BackupCommandsTest {
         }
         restore("main", "alone");
         try (Served served = new Served("alone")) {
-            assertThat(succeeded(remote(KEY, "databases", "list", "--format", "json"))).contains("or drop the database");
+            assertThat(succeeded(remote(KEY, "databases", "list", "--format", "json")))
+                    .contains("or drop the database");
             succeeded(remote(KEY, "databases", "drop", "shop"));
         }
         try (Served served = new Served("alone")) {

@@ -4,7 +4,6 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
-import io.ibid.server.filter.TrafficPolicy;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -36,6 +35,7 @@ import io.ibid.server.auth.IdentityProviders;
 import io.ibid.server.auth.Login;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.metrics.Metrics;
 import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Principal;

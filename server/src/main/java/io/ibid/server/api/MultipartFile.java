@@ -1,8 +1,8 @@
 package io.ibid.server.api;
 
+import io.ibid.server.http.BlockInputStream;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
-import io.ibid.server.http.BlockInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.apache.james.mime4j.MimeException;

@@ -1,7 +1,7 @@
 package io.ibid.server.filter;
 
-import io.helidon.http.Headers;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.Headers;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import java.net.InetAddress;
@@ -24,7 +24,8 @@ public final class ForwardedAddress implements Filter {
 
     @Override
     public void apply(Exchange exchange, Runnable next) {
-        exchange.setClientAddress(client(exchange.clientAddress(), exchange.request().headers()));
+        exchange.setClientAddress(
+                client(exchange.clientAddress(), exchange.request().headers()));
         next.run();
     }
 

@@ -68,8 +68,9 @@ public final class HttpEndpoint implements AutoCloseable {
                 // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
-                .addProtocol(
-                        Http1Config.builder().addReceiveListener(new GuardedUpgrades(readTimeout, upgrades)).build())
+                .addProtocol(Http1Config.builder()
+                        .addReceiveListener(new GuardedUpgrades(readTimeout, upgrades))
+                        .build())
                 .addProtocol(WsConfig.create())
                 .directHandlers(PlainErrors.handlers(readTimeout, limits))
                 .addRouting(HttpRouting.builder().addFilter(readTimeout).any(requests))

@@ -2,7 +2,6 @@ package io.ibid.server.sync;
 
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 
-import io.ibid.peer.runtime.thread.Watchdog;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
@@ -13,6 +12,7 @@ import io.helidon.websocket.WsSession;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.peer.runtime.thread.Watchdog;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
@@ -79,6 +79,7 @@ public final class SyncEndpoint {
         private final class AwaitingHello implements WsListener {
             /** An interrupt closes the connection. */
             private final Watchdog timeout = new Watchdog(HANDSHAKE_TIMEOUT_MS, Thread.currentThread()::interrupt);
+
             private final Headers upgrade;
 
             AwaitingHello(Headers upgrade) {

@@ -2,21 +2,21 @@ package io.ibid.server.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletionException;
-import java.net.http.WebSocketHandshakeException;
-import java.net.http.WebSocket;
-import java.net.URI;
 import io.ibid.core.threshold.ListenerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.RealServer;
 import java.net.InetAddress;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -125,7 +125,8 @@ public class TrafficPolicyTest {
             server.client
                     .newWebSocketBuilder()
                     .header(FORWARDED, client)
-                    .buildAsync(URI.create("ws://127.0.0.1:" + server.http.port() + "/_ditto"), new WebSocket.Listener() {})
+                    .buildAsync(
+                            URI.create("ws://127.0.0.1:" + server.http.port() + "/_ditto"), new WebSocket.Listener() {})
                     .join()
                     .abort();
             return null;
@@ -139,10 +140,12 @@ public class TrafficPolicyTest {
         TrafficPolicy policy = new TrafficPolicy(List.of(), networks("127.0.0.1"), TWO_AN_HOUR, null);
         try (RealServer server = new RealServer(folder, options -> options.traffic(policy))) {
             assertThat(refusedUpgrade(server, "192.0.2.1")).isNull();
-            assertThat(send(server, "POST", EXECUTE, FORWARDED, "192.0.2.1").statusCode()).isEqualTo(401);
+            assertThat(send(server, "POST", EXECUTE, FORWARDED, "192.0.2.1").statusCode())
+                    .isEqualTo(401);
             HttpResponse<?> limited = refusedUpgrade(server, "192.0.2.1");
             assertThat(limited.statusCode()).isEqualTo(429);
-            assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow()).isBetween(1L, 1_800L);
+            assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow())
+                    .isBetween(1L, 1_800L);
             assertThat(refusedUpgrade(server, "192.0.2.2")).isNull();
         }
     }

@@ -28,7 +28,13 @@ final class HttpEndpointTest {
 
     private static HttpEndpoint open(String host, int port) {
         return HttpEndpoint.open(
-                host, port, null, Limits.DEFAULT, (request, response) -> response.send(), WsRouting.builder(), UpgradeGuard.NONE);
+                host,
+                port,
+                null,
+                Limits.DEFAULT,
+                (request, response) -> response.send(),
+                WsRouting.builder(),
+                UpgradeGuard.NONE);
     }
 
     @Test
