@@ -41,15 +41,9 @@ public final class Shops {
     /** The shops go into the rule as JSON, so their names cannot change its meaning. */
     static Map<String, Object> accept(JsonNode user) {
         var rules = Map.of("queriesByCollection", Map.of("orders", List.of("_id.shop IN " + user.get("shops"))));
-        var rights = Map.of("read", rules, "write", rules);
-        return Map.of(
-                "authenticated",
-                true,
-                "userID",
-                user.get("name"),
-                "expirationSeconds",
-                7 * 86_400,
-                "permissions",
-                rights);
+        Map<String, Object> login = new HashMap<>(Map.of("authenticated", true, "userID", user.get("name")));
+        login.put("expirationSeconds", 7 * 86_400);
+        login.put("permissions", Map.of("read", rules, "write", rules));
+        return login;
     }
 }
