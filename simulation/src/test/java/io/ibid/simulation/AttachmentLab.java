@@ -46,7 +46,7 @@ final class AttachmentLab {
 
     AttachmentLab(Lab lab) {
         this.lab = lab;
-        lab.network.tap((from, to, frame) -> {
+        lab.network.addTap((from, to, frame) -> {
             if (frame[0] == CHANNEL) {
                 frames.add(from + ">" + to);
             }

@@ -394,6 +394,7 @@ class ChannelThresholdTest {
 
     private static void assertNobodyWasAccused(Lab lab) {
         assertThat(lab.sent.stream().flatMap(sent -> sent.messages().stream()))
+                .isNotEmpty()
                 .noneMatch(message -> message instanceof Message.Fault fault && fault.code() == FaultCode.PROTOCOL);
     }
 

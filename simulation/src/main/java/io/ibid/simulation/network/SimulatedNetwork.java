@@ -89,6 +89,15 @@ public final class SimulatedNetwork {
         tap = seen;
     }
 
+    /** As {@link #tap}, but the earlier tap stays and sees each frame first. */
+    public void addTap(Tap seen) {
+        Tap earlier = tap;
+        tap = (from, to, frame) -> {
+            earlier.sent(from, to, frame);
+            seen.sent(from, to, frame);
+        };
+    }
+
     /** Each end of a new connection gets a listener of its own for what it sends. */
     public void listen(Function<Connection, Consumer<byte[]>> ofEach) {
         listeners = ofEach;
