@@ -29,7 +29,9 @@ final class RoundsTest {
     void ours_goes_on_alone_until_the_compilers_rest() throws IOException, InterruptedException {
         List<String> turns = new ArrayList<>();
         Rounds.take(1, 1, Better.LOWER, List.of(slowly(side("a", turns)), slowly(side("b", turns))), 1);
-        assertThat(turns).startsWith("a", "b", "b", "a", "a", "a").endsWith("a", "b");
+        assertThat(turns).startsWith("a", "b", "b", "a", "a", "a");
+        // Who begins the measured round depends on how many slices the wait took.
+        assertThat(turns.subList(turns.size() - 2, turns.size())).containsExactlyInAnyOrder("a", "b");
         assertThat(turns).filteredOn("b"::equals).hasSize(3);
     }
 
