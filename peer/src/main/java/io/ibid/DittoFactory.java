@@ -15,7 +15,6 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and deletes databases. */
@@ -90,7 +89,7 @@ public final class DittoFactory {
                             ? SharedKey.parse(key)
                             : null;
             Path caFile = config.getServerCaFile();
-            SSLContext trust = caFile == null ? null : TrustedCertificates.read(caFile);
+            TrustedCertificates trust = caFile == null ? null : TrustedCertificates.read(caFile);
             Value.Struct parameters = systemParameters(config);
             // This also rejects an invalid parameter, before the directory is created.
             List<String> warnings = Parameters.warnings(parameters);

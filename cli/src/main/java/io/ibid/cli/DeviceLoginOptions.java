@@ -10,7 +10,6 @@ import io.ibid.peer.transport.TrustedCertificates;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -56,7 +55,7 @@ final class DeviceLoginOptions {
         if (colon <= 0) {
             throw CommandFailure.usage("--login needs a provider's name, a colon and a token: PROVIDER:TOKEN");
         }
-        SSLContext trust = trust();
+        TrustedCertificates trust = trust();
         return sync -> {
             if (trust != null) {
                 sync.trustServers(trust);
@@ -65,7 +64,7 @@ final class DeviceLoginOptions {
         };
     }
 
-    private @Nullable SSLContext trust() {
+    private @Nullable TrustedCertificates trust() {
         try {
             return ca == null ? null : TrustedCertificates.read(ca);
         } catch (IbidException e) {

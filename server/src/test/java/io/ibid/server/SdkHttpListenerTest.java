@@ -61,7 +61,8 @@ class SdkHttpListenerTest {
                         .persistenceDirectory(folder.resolve("app"))
                         .build());
                 HttpClient client = HttpClient.newBuilder()
-                        .sslContext(TrustedCertificates.trusting(List.of(authority.certificate())))
+                        .sslContext(TrustedCertificates.trusting(List.of(authority.certificate()))
+                                .context())
                         .followRedirects(HttpClient.Redirect.NORMAL)
                         .build()) {
             ditto.updateTransportConfig(config -> config.listen()

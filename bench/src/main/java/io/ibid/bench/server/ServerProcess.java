@@ -62,7 +62,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Makes TLS sockets that trust this server's CA. */
     SocketFactory sockets() {
-        return TrustedCertificates.read(folder.resolve(CA_FILE)).getSocketFactory();
+        return TrustedCertificates.read(folder.resolve(CA_FILE)).context().getSocketFactory();
     }
 
     long read(Gauge gauge) throws IOException {

@@ -57,7 +57,7 @@ public final class ApiClient implements AutoCloseable {
         HttpClient.Builder client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
         if (ca != null) {
-            client.sslContext(TrustedCertificates.read(ca));
+            client.sslContext(TrustedCertificates.read(ca).context());
         }
         this.http = client.build();
     }

@@ -286,8 +286,9 @@ final class ShopsTest {
         if (body != null) {
             request.POST(HttpRequest.BodyPublishers.ofString(body));
         }
-        try (HttpClient client =
-                HttpClient.newBuilder().sslContext(TrustedCertificates.read(ca)).build()) {
+        try (HttpClient client = HttpClient.newBuilder()
+                .sslContext(TrustedCertificates.read(ca).context())
+                .build()) {
             HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();
         }

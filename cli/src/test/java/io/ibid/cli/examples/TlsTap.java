@@ -20,7 +20,7 @@ final class TlsTap implements AutoCloseable {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
     TlsTap(int serverPort, Path ca) throws IOException {
-        SocketFactory tls = TrustedCertificates.read(ca).getSocketFactory();
+        SocketFactory tls = TrustedCertificates.read(ca).context().getSocketFactory();
         Thread.ofVirtual().start(() -> {
             try {
                 while (true) {

@@ -161,12 +161,10 @@ class ParametersTest {
 
     @Test
     void what_has_no_effect_is_kept_and_warns() {
-        Setting setting = parameters.set("peer_certificate_revocation_check_enabled", Value.FALSE);
-        assertThat(setting.value()).isEqualTo(Value.FALSE);
-        assertThat(setting.warning())
-                .isEqualTo("peer_certificate_revocation_check_enabled has no effect in this version");
-        assertThat(parameters.show("peer_certificate_revocation_check_enabled").value())
-                .isEqualTo(Value.FALSE);
+        Setting setting = parameters.set("disable_replication_gc_on_evict", Value.TRUE);
+        assertThat(setting.value()).isEqualTo(Value.TRUE);
+        assertThat(setting.warning()).isEqualTo("disable_replication_gc_on_evict has no effect in this version");
+        assertThat(parameters.show("disable_replication_gc_on_evict").value()).isEqualTo(Value.TRUE);
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
 import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
 import io.ibid.peer.runtime.statement.Administration;
+import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.Committed;
 import io.ibid.peer.runtime.statement.ExecuteOptions;

@@ -79,8 +79,8 @@ final class Tls {
             try {
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(
-                        new KeyManager[] {new PeerKeyManager(device.getPrivate(), this::ownCertificate)},
-                        new TrustManager[] {new PeerTrustManager(this::verify)},
+                        new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
+                        new TrustManager[] {new PeerTrust(this::verify)},
                         null);
                 this.socket = (SSLSocket) context.getSocketFactory()
                         .createSocket(plain, remote.getAddress().getHostAddress(), remote.getPort(), true);

@@ -116,11 +116,11 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
-    public synchronized void trustServers(SSLContext trust) {
+    public synchronized void trustServers(TrustedCertificates trust) {
         if (client != null) {
             throw new IllegalStateException("the trusted CAs cannot change after the first login");
         }
-        serverTrust = trust;
+        serverTrust = trust.context();
     }
 
     /** Made when it is needed: most databases never speak to a server. */

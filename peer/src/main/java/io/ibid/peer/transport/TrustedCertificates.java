@@ -21,14 +21,23 @@ public final class TrustedCertificates {
     /** Several times the bundle of all public CAs. What follows in a longer file is not read. */
     private static final int READ_BYTES = 4 << 20;
 
-    private TrustedCertificates() {}
+    private final SSLContext context;
+
+    private TrustedCertificates(SSLContext context) {
+        this.context = context;
+    }
+
+    /** The context for clients that trust these certificates. */
+    public SSLContext context() {
+        return context;
+    }
 
     /**
-     * Returns a context that trusts the certificates of a PEM file, and no others.
+     * Trusts the certificates of a PEM file, and no others.
      *
      * @throws IbidException {@code validation/invalid}, naming the file and the cause
      */
-    public static SSLContext read(Path file) {
+    public static TrustedCertificates read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return trusting(Pem.certificates(new String(in.readNBytes(READ_BYTES), StandardCharsets.ISO_8859_1)));
         } catch (IOException | GeneralSecurityException e) {
@@ -41,8 +50,9 @@ public final class TrustedCertificates {
         }
     }
 
-    /** Returns a context that trusts these certificates, and no others. */
-    public static SSLContext trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+    /** Trusts these certificates, and no others. */
+    public static TrustedCertificates trusting(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         for (X509Certificate authority : authorities) {
@@ -52,6 +62,6 @@ public final class TrustedCertificates {
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
-        return context;
+        return new TrustedCertificates(context);
     }
 }

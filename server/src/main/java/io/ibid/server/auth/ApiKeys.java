@@ -3,8 +3,8 @@ package io.ibid.server.auth;
 import static io.ibid.core.threshold.ServerThreshold.API_KEYS;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.BlockingLocalState;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.routing.Principal;

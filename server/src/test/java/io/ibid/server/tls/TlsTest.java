@@ -58,6 +58,7 @@ public class TlsTest {
 
     private static Certificate presented(RealServer server, CertificateAuthority authority) throws Exception {
         try (SSLSocket socket = (SSLSocket) TrustedCertificates.trusting(List.of(authority.certificate()))
+                .context()
                 .getSocketFactory()
                 .createSocket("127.0.0.1", server.http.port())) {
             socket.startHandshake();

@@ -7,7 +7,6 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.BlockingLocalState;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;

@@ -17,6 +17,7 @@ import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.PeerCredential;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Transport;
+import io.ibid.peer.transport.TrustedCertificates;
 import io.ibid.peer.transport.Wire;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +31,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -132,7 +132,7 @@ public final class SyncControl {
     }
 
     /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
-    public void trustServers(SSLContext trust) {
+    public void trustServers(TrustedCertificates trust) {
         transport.trustServers(trust);
     }
 

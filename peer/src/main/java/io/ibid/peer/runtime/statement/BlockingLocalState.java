@@ -1,4 +1,4 @@
-package io.ibid.peer.runtime;
+package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.LocalState;
@@ -20,7 +20,7 @@ public final class BlockingLocalState {
     private final Supplier<IbidException> closed;
     private final Runnable refuseNesting;
 
-    BlockingLocalState(
+    public BlockingLocalState(
             LocalState state, Loop loop, InFlight calls, Supplier<IbidException> closed, Runnable refuseNesting) {
         this.state = state;
         this.loop = loop;
@@ -57,7 +57,7 @@ public final class BlockingLocalState {
     }
 
     /** Starts a write of the local state on the loop, and waits until it reports null or its failure. */
-    void awaitDurable(Consumer<Consumer<@Nullable Throwable>> write) {
+    public void awaitDurable(Consumer<Consumer<@Nullable Throwable>> write) {
         refuseNesting.run();
         calls.enter(closed);
         try {

@@ -10,14 +10,14 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /** Presents the device key in one TLS handshake, with a certificate that is chosen once the application protocol is negotiated. */
-final class PeerKeyManager extends X509ExtendedKeyManager {
+final class HandshakeKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "device";
 
     private final PrivateKey key;
     private final Supplier<@Nullable X509Certificate> certificate;
 
     /** @param certificate gives null if this peer has none, which fails the handshake */
-    PeerKeyManager(PrivateKey key, Supplier<@Nullable X509Certificate> certificate) {
+    HandshakeKey(PrivateKey key, Supplier<@Nullable X509Certificate> certificate) {
         this.key = key;
         this.certificate = certificate;
     }

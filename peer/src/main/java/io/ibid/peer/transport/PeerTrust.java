@@ -11,7 +11,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Checks the certificate of a remote peer by its signature alone. The key in the certificate names the peer, so addresses are not compared
  * with names, and {@link Proof} checks the dates.
  */
-final class PeerTrustManager extends X509ExtendedTrustManager {
+final class PeerTrust extends X509ExtendedTrustManager {
     private final Verifier verifier;
 
     @FunctionalInterface
@@ -19,7 +19,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
         void verify(X509Certificate certificate) throws CertificateException;
     }
 
-    PeerTrustManager(Verifier verifier) {
+    PeerTrust(Verifier verifier) {
         this.verifier = verifier;
     }
 
