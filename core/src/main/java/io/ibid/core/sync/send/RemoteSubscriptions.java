@@ -75,8 +75,8 @@ final class RemoteSubscriptions {
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
             // A server that cannot prove its role asks all the same. It is served like a device.
-            if (!context.remote().claimsServer()
-                    || !context.remote().grant().permissions().readsEverything()) {
+            boolean isUnprovenServer = context.remote().claimsServer() && context.remote().grant().permissions().readsEverything();
+            if (!context.remote().isServer() && !isUnprovenServer) {
                 throw new ProtocolException("SUBS for all collections from a peer that is not a server");
             }
             return new RemoteSubscription(context.remote(), added.id(), null, 0, snapshot.commitId());
