@@ -53,6 +53,7 @@
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>
     <jackson>2.20.1</jackson>
+    <jackson.annotations>2.22</jackson.annotations>
     <jakarta.annotation>3.0.0</jakarta.annotation>
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
     <jline>3.30.16</jline>
@@ -108,6 +109,8 @@
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson}</version></dependency>
+      <!-- Jackson 2 and 3 share the annotations, and the OpenID Connect server of the tests needs these. -->
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.annotations}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml}</version></dependency>
       <dependency>

@@ -126,7 +126,7 @@ class ArchiveTest {
                                 "bash",
                                 archive.home().resolve("completion/ibid.bash"))
                         .output())
-                .isEqualTo("keygen\n--shared-key\n");
+                .isEqualTo("keys keygen\n--shared-key\n");
     }
 
     @Test

@@ -125,6 +125,7 @@ final class ShopsTest {
                         .exception())
                 .isNull();
         await(() -> !query(max, "orders").contains(northOrder));
+        await(() -> !query(max, "orders").contains((String) formerToken.get("id")));
         String afterNarrowing = order(ann, "north");
         await(() -> operatorView().contains(afterNarrowing));
         String last = order(sam, "south");

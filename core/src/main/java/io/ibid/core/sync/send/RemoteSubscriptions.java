@@ -75,7 +75,8 @@ final class RemoteSubscriptions {
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
             // A server that cannot prove its role asks all the same. It is served like a device.
-            boolean isUnprovenServer = context.remote().claimsServer() && context.remote().grant().permissions().readsEverything();
+            boolean isUnprovenServer = context.remote().claimsServer()
+                    && context.remote().grant().permissions().readsEverything();
             if (!context.remote().isServer() && !isUnprovenServer) {
                 throw new ProtocolException("SUBS for all collections from a peer that is not a server");
             }
