@@ -45,14 +45,17 @@ final class Report {
         Boolean met = measurement.met();
         Double goal = measurement.goal();
         String bound = measurement.better() == Better.HIGHER ? ">= " : "<= ";
+        boolean hasReference = !Double.isNaN(measurement.referenceValue());
         return List.of(
                 measurement.bench(),
                 amount(measurement.value()),
-                amount(measurement.referenceValue()),
+                hasReference ? amount(measurement.referenceValue()) : "",
                 measurement.reference(),
                 measurement.unit(),
-                String.format(Locale.ROOT, "%.2fx", measurement.ratio()),
-                String.format(Locale.ROOT, "%.2f..%.2f", measurement.ratioMin(), measurement.ratioMax()),
+                hasReference ? String.format(Locale.ROOT, "%.2fx", measurement.ratio()) : "",
+                hasReference
+                        ? String.format(Locale.ROOT, "%.2f..%.2f", measurement.ratioMin(), measurement.ratioMax())
+                        : "",
                 goal == null
                         ? ""
                         : bound

@@ -130,7 +130,7 @@ final class Fetches {
         start(id, BlobCodec.TTL_MAX, null).add(listener, length);
     }
 
-    /** Asks only these remote peers, unless somebody else wants the content too. The caller may add to them. */
+    /** Asks only these remote peers, unless another fetch wants the content too. The caller may add to them. */
     void fetchFrom(Set<AttachmentPeer> audience, int ttl, AttachmentId id, FetchListener listener) {
         start(id, ttl, audience).add(listener, Fetch.ANY_LENGTH);
     }

@@ -171,7 +171,7 @@ public final class Logins {
         });
     }
 
-    /** The server does not accept the credential, whatever it has promised: somebody has to log in again. Does not block. */
+    /** The server does not accept the credential, although it has not expired: a new login is needed. Does not block. */
     void refused(ServerAddress server, String credential) {
         Thread.ofVirtual()
                 .name("ibid-login-refused")

@@ -1,5 +1,5 @@
 /**
- * Sockets: moves whole frames between this process and its partners, and decides who the remote peer is.
+ * Sockets: moves whole frames between this process and remote peers, and authenticates them.
  *
  * <p>{@link io.ibid.peer.transport.Transport} implements the core's {@code Links}: a link compresses frames, bounds what waits in either direction,
  * counts bytes, and hands every event to the loop of the database, with one virtual thread per direction. Below it a {@link

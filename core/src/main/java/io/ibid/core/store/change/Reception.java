@@ -43,7 +43,7 @@ public interface Reception {
         return false;
     }
 
-    /** Whether the references to attachments that the supplier adds need no confirmation. */
+    /** Whether the references to attachments that the sender adds need no confirmation. */
     default boolean trustsReferences() {
         return true;
     }
