@@ -38,6 +38,9 @@ class SecretsTest {
     /** @param entitled the devices that may have seen it */
     private record Secret(String text, String shop, Set<SimulatedPeer> entitled) {}
 
+    /** A login for the shop, and the id of the revocation that ended it. */
+    private record Revoked(String shop, String revocation) {}
+
     private SplittableRandom random = new SplittableRandom(0);
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;
@@ -46,11 +49,13 @@ class SecretsTest {
     /** The shop of each device that has a valid login. */
     private final Map<SimulatedPeer, String> shopOf = new LinkedHashMap<>();
 
+    private final Map<SimulatedPeer, Revoked> revoked = new LinkedHashMap<>();
     private final List<Secret> secrets = new ArrayList<>();
     private final List<String> ids = new ArrayList<>();
 
+    /** In seed 27, a device that has missed a revocation logs in again and meets the revoked device before the server. */
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Boolean.getBoolean("ibid.long") ? 200 : 3);
+        return Boolean.getBoolean("ibid.long") ? IntStream.rangeClosed(1, 200) : IntStream.of(1, 2, 3, 27);
     }
 
     @ParameterizedTest
@@ -89,7 +94,10 @@ class SecretsTest {
             case 2 -> {
                 shops.revoke(device);
                 lab.run(SETTLE_MS);
-                shopOf.remove(device);
+                String shop = shopOf.remove(device);
+                if (shop != null) {
+                    revoked.put(device, new Revoked(shop, Shops.revocations(shops.server).list().getLast().id()));
+                }
             }
             case 3 -> lab.network.resetOne();
             case 4 -> {
@@ -105,8 +113,19 @@ class SecretsTest {
         String shop = pick(SHOPS);
         shops.logIn(device, Shops.of(shop), expiresAtMs);
         shopOf.put(device, shop);
-        secrets.stream().filter(secret -> secret.shop.equals(shop)).forEach(secret -> secret.entitled.add(device));
+        entitle(device, shop);
+        revoked.remove(device);
+        // A device that was cut off has missed revocations. It serves those logins until it hears of them.
+        revoked.forEach((other, login) -> {
+            if (Shops.revocations(device).list().stream().noneMatch(known -> known.id().equals(login.revocation))) {
+                entitle(other, login.shop);
+            }
+        });
         lab.run(SETTLE_MS);
+    }
+
+    private void entitle(SimulatedPeer device, String shop) {
+        secrets.stream().filter(secret -> secret.shop.equals(shop)).forEach(secret -> secret.entitled.add(device));
     }
 
     /** A device writes new documents of any shop, and changes those that it holds. */
