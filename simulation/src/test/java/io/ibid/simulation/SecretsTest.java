@@ -96,7 +96,14 @@ class SecretsTest {
                 lab.run(SETTLE_MS);
                 String shop = shopOf.remove(device);
                 if (shop != null) {
-                    revoked.put(device, new Revoked(shop, Shops.revocations(shops.server).list().getLast().id()));
+                    revoked.put(
+                            device,
+                            new Revoked(
+                                    shop,
+                                    Shops.revocations(shops.server)
+                                            .list()
+                                            .getLast()
+                                            .id()));
                 }
             }
             case 3 -> lab.network.resetOne();
@@ -117,7 +124,8 @@ class SecretsTest {
         revoked.remove(device);
         // A device that was cut off has missed revocations. It serves those logins until it hears of them.
         revoked.forEach((other, login) -> {
-            if (Shops.revocations(device).list().stream().noneMatch(known -> known.id().equals(login.revocation))) {
+            if (Shops.revocations(device).list().stream()
+                    .noneMatch(known -> known.id().equals(login.revocation))) {
                 entitle(other, login.shop);
             }
         });
