@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server as a service manager runs it: configured by a file, logging JSON, and stopped by SIGTERM. */
 @Tag("slow")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
 class ServiceProcessTest {
     private static final String KEY = "planted-secret-0123456789";
 

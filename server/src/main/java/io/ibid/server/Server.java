@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves databases on one HTTP port. The caller opens the main database before, and closes it afterwards. */
+/** Serves databases on one HTTP port. The caller owns the main database, and keeps it open while the server runs. */
 public final class Server implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 

@@ -25,7 +25,7 @@ public final class RequestBody {
         T read(InputStream body) throws IOException, InterruptedException;
     }
 
-    /** @throws Refusal 413 above the limit, 400 when the body breaks off, 503 when there is no memory for it */
+    /** @throws Refusal 413 above the limit, 400 when the body is truncated, 503 when there is no memory for it */
     public static byte[] read(ServerRequest request, Limits limits, BodyBudget.Share memory)
             throws InterruptedException {
         long declared = request.headers().contentLength().orElse(-1);
@@ -36,7 +36,7 @@ public final class RequestBody {
     /**
      * Gives the body to a reader, inflated if it is compressed. If the reader fails, the connection is closed after the response.
      *
-     * @throws Refusal {@code tooLarge} above the limit, 400 when the body breaks off, or the failure of the reader
+     * @throws Refusal {@code tooLarge} above the limit, 400 when the body is truncated, or the failure of the reader
      */
     public static <T> T stream(ServerRequest request, Limit limit, Supplier<Failure> tooLarge, Reader<T> reader)
             throws InterruptedException {

@@ -1,17 +1,10 @@
 package io.ibid.server.routing;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
-
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
-import io.helidon.http.HeaderValues;
-import io.helidon.http.Method;
 import io.helidon.http.Status;
-import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.database.HostedDatabase;
@@ -20,30 +13,20 @@ import io.ibid.server.http.BodyBudget;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
-import io.ibid.server.http.Gzip;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.RequestBody;
-import io.ibid.server.http.Spool;
-import io.ibid.server.http.TimedOutput;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One request and its response, with the route, the database and the principal. Confined to the connection's thread. */
 public final class Exchange {
-    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
-
     private final ServerRequest request;
     private final ServerResponse response;
     private final Target target;
@@ -52,15 +35,15 @@ public final class Exchange {
     private final Limits limits;
     private final BodyBudget bodies;
     private final ClientWatch client = ClientWatch.current();
+    private final ResponseWriter writer;
     private Principal principal = Principal.ANONYMOUS;
     private InetAddress clientAddress;
+    private Consumer<Failure> failureListener = failure -> {};
 
     /** Writes the body of a response. */
     public interface BodyWriter {
         void writeTo(OutputStream out) throws IOException;
     }
-
-    private Consumer<Failure> failureListener = failure -> {};
 
     Exchange(
             ServerRequest request,
@@ -71,6 +54,7 @@ public final class Exchange {
             BodyBudget bodies) {
         this.request = request;
         this.response = response;
+        this.writer = new ResponseWriter(request, response, client);
         this.target = target;
         this.limits = limits;
         this.bodies = bodies;
@@ -173,7 +157,7 @@ public final class Exchange {
     }
 
     public boolean isHead() {
-        return request.prologue().method().equals(Method.HEAD);
+        return writer.isHead();
     }
 
     /** The format that the client accepts. */
@@ -220,80 +204,24 @@ public final class Exchange {
     }
 
     public void send(int status, String contentType, byte[] body) {
-        send(status, contentType, body.length, out -> out.write(body));
+        writer.send(status, contentType, body);
     }
 
     /** Sends an answer, which the caller then closes. */
     public void send(Answer answer, Format format) {
-        byte[] head = answer.head(format);
-        LongAdder tailBytes = new LongAdder();
-        answer.tail(format, piece -> tailBytes.add(piece.length));
-        Spool rows = answer.rows();
-        setHeaders(answer.headers());
-        long length = head.length + (rows == null ? 0 : rows.size()) + tailBytes.sum();
-        send(answer.status(), format.mediaType(), length, out -> {
-            out.write(head);
-            if (rows != null) {
-                rows.sendTo(out);
-            }
-            answer.tail(format, piece -> write(out, piece));
-        });
-    }
-
-    /** Sends a body of a known length, with gzip if it is long and the client accepts that. */
-    private void send(int status, String contentType, long length, BodyWriter body) {
-        if (Gzip.isWorthwhile(length)) {
-            response.headers().add(HeaderNames.VARY, "Accept-Encoding");
-            if (!isHead()
-                    && Gzip.isAccepted(
-                            request.headers().value(HeaderNames.ACCEPT_ENCODING).orElse(null))) {
-                response.header(HeaderNames.CONTENT_ENCODING, "gzip");
-                stream(status, contentType, length, out -> {
-                    try (OutputStream compressed = Gzip.compressing(out)) {
-                        body.writeTo(compressed);
-                    }
-                });
-                return;
-            }
-        }
-        sendUncompressed(status, contentType, length, body);
+        writer.send(answer, format);
     }
 
     /** Sends a body of exactly this length, or only the length for HEAD. */
     public void sendUncompressed(int status, String contentType, long length, BodyWriter body) {
-        response.contentLength(length);
-        stream(status, contentType, length, body);
-    }
-
-    /** A failure after the first byte can only be reported by closing the connection. */
-    private void stream(int status, String contentType, long length, BodyWriter body) {
-        begin(status, contentType);
-        if (isHead()) {
-            response.send();
-            return;
-        }
-        try (OutputStream out = output(length)) {
-            body.writeTo(out);
-        } catch (IOException | UncheckedIOException e) {
-            throw new CloseConnectionException("the client closed the connection", e);
-        } catch (IbidException e) {
-            LOG.error("Cannot finish the response to {}: {}", request.path().rawPath(), e.getMessage());
-            throw new CloseConnectionException("the response is incomplete", e);
-        }
-    }
-
-    /** A long body holds a file while it is sent, so its client must keep reading. A short one is spared the cost of the timers. */
-    private OutputStream output(long length) {
-        return length > HTTP_SPOOL_MEMORY_BYTES.value()
-                ? new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS)
-                : response.outputStream();
+        writer.sendUncompressed(status, contentType, length, body);
     }
 
     /** Sends a failure in the body of the route. */
     void fail(Failure failure) {
         failureListener.accept(failure);
         response.status(Status.create(failure.status()));
-        setHeaders(failure.headers());
+        writer.setHeaders(failure.headers());
         if (target.routes().isEmpty()) {
             sendEnvelope(failure);
         } else {
@@ -303,25 +231,5 @@ public final class Exchange {
 
     void sendEnvelope(Failure failure) {
         send(Answer.failed(QueryType.UNKNOWN, failure), responseFormat());
-    }
-
-    private void setHeaders(Map<String, String> headers) {
-        headers.forEach((name, value) -> response.header(HeaderNames.create(name), value));
-    }
-
-    private void begin(int status, String contentType) {
-        response.status(Status.create(status));
-        response.header(HeaderNames.CONTENT_TYPE, contentType);
-        if (client.hasBegun()) {
-            response.header(HeaderValues.CONNECTION_CLOSE);
-        }
-    }
-
-    private static void write(OutputStream out, byte[] piece) {
-        try {
-            out.write(piece);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
