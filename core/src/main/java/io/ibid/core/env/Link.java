@@ -32,6 +32,10 @@ public interface Link {
     /** What carries it: {@code tcp}, {@code tls}, {@code websocket}, {@code simulated}. */
     String transport();
 
+    default LinkProfile profile() {
+        return LinkProfile.LAN;
+    }
+
     /** What the greeting on this link shows the partner to prove who we are; empty: nothing. */
     default byte[] credential() {
         return new byte[0];
