@@ -1,0 +1,63 @@
+package io.ibid.peer.discovery;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running DNS-SD publisher and browser for the services of type {@link #SERVICE_TYPE}. An implementation follows the network interfaces by
+ * itself, as they come, go and change their addresses. A platform with its own service, such as Android's NsdManager, implements this
+ * interface. Any thread.
+ */
+public interface Discovery extends AutoCloseable {
+    String SERVICE_TYPE = "_ibid._tcp.local.";
+
+    /** Starts discovery, without waiting for the network. */
+    @FunctionalInterface
+    interface Platform {
+        Discovery start(InterfaceFilter interfaces, Client client);
+    }
+
+    /**
+     * One DNS-SD service instance.
+     *
+     * @param name the instance name, without the type
+     * @param attributes the contents of the TXT record
+     */
+    record Service(String name, int port, Map<String, String> attributes) {}
+
+    /**
+     * The state of discovery on one network interface.
+     *
+     * @param addresses the addresses that this peer announces there
+     * @param hearsItself whether this peer has received its own announcement; if not, a firewall on this machine drops multicast
+     * @param error why multicast cannot be sent or received there; null if it can
+     */
+    record Network(
+            String name,
+            List<String> addresses,
+            boolean hearsItself,
+            @Nullable String error) {}
+
+    /** The peer's side of discovery. Its methods do not block, and are called one at a time. */
+    interface Client {
+        /** Returns a new service to publish on an interface with these addresses. */
+        Service describe(List<InetAddress> addresses);
+
+        /**
+         * Reports that another peer's service was announced, for the first time or again. Nothing about it is verified.
+         *
+         * @param network the name of the interface that received the announcement
+         * @param ttlMs how long the announcement is valid unless it is repeated; 0 if the service was withdrawn
+         */
+        void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs);
+    }
+
+    /** The interfaces in use. */
+    List<Network> networks();
+
+    /** Withdraws the services and stops, without waiting for the network. */
+    @Override
+    void close();
+}

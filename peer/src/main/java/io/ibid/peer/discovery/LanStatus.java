@@ -1,0 +1,86 @@
+package io.ibid.peer.discovery;
+
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What discovery on the local network is doing, and whom it hears.
+ *
+ * @param error the cause of {@link State#FAILED}
+ * @param port the TCP port for discovered peers; 0 while none is open
+ */
+public record LanStatus(
+        State state, @Nullable String error, int port, List<Discovery.Network> networks, Census census) {
+
+    public enum State {
+        /** Sync is not active. */
+        STOPPED,
+        /** The application has not asked for mDNS, or has turned it off. */
+        DISABLED,
+        /** The peer has neither a shared key nor a valid certificate. */
+        NO_CREDENTIAL,
+        /** No network interface is up and allowed by the {@link InterfaceFilter}. */
+        NO_INTERFACE,
+        /** The TCP port cannot be opened, or no interface can multicast. */
+        FAILED,
+        ON
+    }
+
+    /**
+     * The announcements that are valid now. Only neighbours are dialled.
+     *
+     * @param neighbours peers with this peer's credential, database and sync group
+     * @param otherSyncGroups the sync groups of peers with this peer's credential and database, apart from its own, in ascending order
+     * @param otherDatabases announcements with this peer's shared key, for another database
+     * @param otherCredentials announcements with another shared key, or with a certificate from another server or database. Their database
+     *     is hidden from this peer.
+     */
+    public record Census(int neighbours, List<Long> otherSyncGroups, int otherDatabases, int otherCredentials) {
+        public static final Census EMPTY = new Census(0, List.of(), 0, 0);
+    }
+
+    /** The status of a peer that has no port open for discovered peers. */
+    public static LanStatus inactive(State state) {
+        return new LanStatus(state, null, 0, List.of(), Census.EMPTY);
+    }
+
+    /** The value of the row {@code lan} in {@code system:transports_info}. */
+    public Value.Struct toValue() {
+        return Value.Struct.builder()
+                .put("state", Value.of(state.name().toLowerCase(Locale.ROOT)))
+                .put("error", textOrNull(error))
+                .put("port", Value.of(port))
+                .put(
+                        "interfaces",
+                        new Value.Array(
+                                networks.stream().map(LanStatus::toValue).toList()))
+                .put("neighbours", Value.of(census.neighbours()))
+                .put(
+                        "other_sync_groups",
+                        new Value.Array(census.otherSyncGroups().stream()
+                                .<Value>map(Value::of)
+                                .toList()))
+                .put("other_databases", Value.of(census.otherDatabases()))
+                .put("other_credentials", Value.of(census.otherCredentials()))
+                .build();
+    }
+
+    private static Value toValue(Discovery.Network network) {
+        return Value.Struct.builder()
+                .put("name", Value.of(network.name()))
+                .put(
+                        "addresses",
+                        new Value.Array(network.addresses().stream()
+                                .<Value>map(Value::of)
+                                .toList()))
+                .put("hears_itself", Value.of(network.hearsItself()))
+                .put("error", textOrNull(network.error()))
+                .build();
+    }
+
+    private static Value textOrNull(@Nullable String text) {
+        return text == null ? Value.NULL : Value.of(text);
+    }
+}
