@@ -75,7 +75,10 @@ record SoughtSpans(int keys, int equalKeys, boolean[] covered, boolean includeMi
     private static boolean allowsMissing(Restriction restriction, Path path) {
         boolean[] allows = new boolean[1];
         restriction.forEachTest(test -> allows[0] |= test.path().equals(path)
-                && (test.kind() == FieldTest.Kind.MISSING || test.kind() == FieldTest.Kind.NOT_NULL));
+                && switch (test.kind()) {
+                    case MISSING, NOT_NULL, FROM, UP_TO -> true;
+                    default -> false;
+                });
         return allows[0];
     }
 

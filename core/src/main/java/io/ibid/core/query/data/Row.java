@@ -51,6 +51,11 @@ public interface Row {
         return Value.MISSING;
     }
 
+    /** An array of {@code {path, values}} for each field with concurrent values, which are those of {@link #siblings}. MISSING when there is none. */
+    default Value conflicts() {
+        return Value.MISSING;
+    }
+
     /** Roughly what keeping this row costs in heap bytes; a sort accounts for its rows with it. */
     int memoryBytes();
 }

@@ -89,10 +89,10 @@ final class IndexScanText {
                             : text.text(test.operands().getFirst());
                     spans.add(
                             switch (test.kind()) {
-                                case LESS, LESS_EQUAL ->
-                                    span(index, i, null, bound(value, test.kind() == FieldTest.Kind.LESS_EQUAL));
-                                case GREATER, GREATER_EQUAL ->
-                                    span(index, i, bound(value, test.kind() == FieldTest.Kind.GREATER_EQUAL), null);
+                                case LESS, LESS_EQUAL, UP_TO ->
+                                    span(index, i, null, bound(value, test.kind() != FieldTest.Kind.LESS));
+                                case GREATER, GREATER_EQUAL, FROM ->
+                                    span(index, i, bound(value, test.kind() != FieldTest.Kind.GREATER), null);
                                 default -> span(index, i, bound(value, true), bound(value, true));
                             });
                 }

@@ -31,7 +31,10 @@ final class CallCompiler {
             return siblings((Expression.Field) call.arguments().getFirst());
         }
         if (call.name().equalsIgnoreCase("field_types")) {
-            return fieldTypes((Expression.WholeDocument) call.arguments().getFirst());
+            return ofDocument(call, Row::fieldTypes);
+        }
+        if (call.name().equalsIgnoreCase("conflicts")) {
+            return ofDocument(call, Row::conflicts);
         }
         if (call.name().equalsIgnoreCase("regexp_like")) {
             return regexpLike(call);
@@ -78,12 +81,13 @@ final class CallCompiler {
         };
     }
 
-    private Evaluator fieldTypes(Expression.WholeDocument document) {
+    /** A function that reads the stored form of the document that is its argument. */
+    private Evaluator ofDocument(Expression.Call call, java.util.function.Function<Row, Value> read) {
         compiler.markUnknown();
-        int term = document.term();
+        int term = ((Expression.WholeDocument) call.arguments().getFirst()).term();
         return scope -> {
             Row row = scope.rows[term];
-            return row == null ? Value.MISSING : row.fieldTypes();
+            return row == null ? Value.MISSING : read.apply(row);
         };
     }
 

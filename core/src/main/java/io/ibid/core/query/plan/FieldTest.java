@@ -24,6 +24,10 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         LESS_EQUAL,
         GREATER,
         GREATER_EQUAL,
+        /** Not before the operand in the sort order, whatever its type: what {@code [field, …] > [operand, …]} requires. */
+        FROM,
+        /** Not after the operand in the sort order, whatever its type. */
+        UP_TO,
         /** One of the operands. */
         LISTED,
         /** One of the elements of the only operand. */
@@ -42,7 +46,7 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
             return switch (this) {
                 case EQUAL, NULL, MISSING -> 0.1;
                 case LISTED, ELEMENT, BETWEEN, LIKE -> 0.25;
-                case LESS, LESS_EQUAL, GREATER, GREATER_EQUAL -> 0.33;
+                case LESS, LESS_EQUAL, GREATER, GREATER_EQUAL, FROM, UP_TO -> 0.33;
                 case NOT_EQUAL, NOT_BETWEEN, NOT_NULL, NOT_MISSING -> 0.9;
             };
         }
@@ -67,7 +71,7 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
                 case NOT_NULL -> NULL;
                 case MISSING -> NOT_MISSING;
                 case NOT_MISSING -> MISSING;
-                case LISTED, ELEMENT, LIKE -> this;
+                case LISTED, ELEMENT, LIKE, FROM, UP_TO -> this;
             };
         }
 
@@ -104,10 +108,18 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
                         : Ranges.NONE;
             case BETWEEN, NOT_BETWEEN ->
                 between(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
+            case FROM, UP_TO -> acrossTypes(operands.getFirst().evaluate(scope));
             case LIKE -> like(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
             case EQUAL, NOT_EQUAL, LESS, LESS_EQUAL, GREATER, GREATER_EQUAL ->
                 compared(operands.getFirst().evaluate(scope));
         };
+    }
+
+    /** Inside an array MISSING becomes NULL, so these two, which end the sort order, count as one value. */
+    private Ranges acrossTypes(Value value) {
+        boolean isLast = Truth.isAbsent(value);
+        Span.Bound bound = new Span.Bound(isLast ? Value.NULL : value, true);
+        return (kind == Kind.FROM ? Ranges.of(bound, null) : Ranges.of(null, isLast ? null : bound)).inexact();
     }
 
     private static Ranges listed(List<Value> values, int inListMax) {

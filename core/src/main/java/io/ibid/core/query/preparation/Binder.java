@@ -17,6 +17,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -251,12 +252,13 @@ public final class Binder {
             }
             return new Expression.Call(call.at(), "siblings", List.of(argument));
         }
-        if (call.name().equalsIgnoreCase("field_types")) {
-            requireCount(call, "field_types", 1, 1);
+        if (call.name().equalsIgnoreCase("field_types") || call.name().equalsIgnoreCase("conflicts")) {
+            String name = call.name().toLowerCase(Locale.ROOT);
+            requireCount(call, name, 1, 1);
             if (!(bind(arguments.getFirst()) instanceof Expression.WholeDocument document)) {
-                throw error(QUERY_INVALID, "field_types takes the name or alias of a collection", call.at());
+                throw error(QUERY_INVALID, name + " takes the name or alias of a collection", call.at());
             }
-            return new Expression.Call(call.at(), "field_types", List.of(document));
+            return new Expression.Call(call.at(), name, List.of(document));
         }
         Function function = Functions.find(call.name());
         if (function == null) {

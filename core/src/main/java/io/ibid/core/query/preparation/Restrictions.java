@@ -107,10 +107,26 @@ final class Restrictions {
             return Restriction.Opaque.INSTANCE;
         }
         FieldTest.Kind meant = negated ? kind.complement() : kind;
+        if (operation.left() instanceof Expression.ArrayLiteral fields
+                && operation.right() instanceof Expression.ArrayLiteral bounds) {
+            return keyset(fields.elements(), meant, bounds.elements());
+        }
         Restriction test = test(operation.left(), meant, List.of(operation.right()));
         return test instanceof Restriction.Opaque
                 ? test(operation.right(), meant.mirrored(), List.of(operation.left()))
                 : test;
+    }
+
+    /** A comparison such as {@code [year, _id] > [:year, :id]}, with which keyset paging continues, bounds its first field. */
+    private Restriction keyset(List<Expression> fields, FieldTest.Kind comparison, List<Expression> bounds) {
+        if (fields.isEmpty() || bounds.isEmpty() || !Compiler.isRowIndependent(bounds.getFirst())) {
+            return Restriction.Opaque.INSTANCE;
+        }
+        return switch (comparison) {
+            case GREATER, GREATER_EQUAL -> test(fields.getFirst(), FieldTest.Kind.FROM, bounds.subList(0, 1));
+            case LESS, LESS_EQUAL -> test(fields.getFirst(), FieldTest.Kind.UP_TO, bounds.subList(0, 1));
+            default -> Restriction.Opaque.INSTANCE;
+        };
     }
 
     private static FieldTest.@Nullable Kind kindOf(Operator operator) {

@@ -169,6 +169,11 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public Value conflicts() {
+        return ConflictList.of(record);
+    }
+
+    @Override
     public Value siblings(Path path) {
         Document document = record.document();
         for (int depth = path.depth(); depth > 0; depth--) {
@@ -182,7 +187,7 @@ public class DocumentRow implements Row {
     }
 
     /** The siblings, or what they have at some names below: a register may hold an object. */
-    private static Value siblings(List<Sibling> siblings, List<String> below) {
+    static Value siblings(List<Sibling> siblings, List<String> below) {
         List<Value> rows = new ArrayList<>();
         for (Sibling sibling : siblings) {
             Value value = sibling.value();

@@ -120,6 +120,7 @@ public final class SyncStatus {
         return List.of(
                 new ReadOnlyCollection("data_sync_info", this::dataSyncInfoRows),
                 new ReadOnlyCollection("sync_peers", this::peerRows),
+                new ReadOnlyCollection("authors", this::authorRows),
                 subscriptions,
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
                 degradations);
@@ -141,6 +142,12 @@ public final class SyncStatus {
             Snapshot current = snapshot;
             return AddressStatus.merge(
                     current.peers().stream().map(peer -> peer.row(now)).toList(), current.addresses());
+        }
+    }
+
+    private List<Value.Struct> authorRows() {
+        try (Published now = host.published()) {
+            return Authors.rows(now, snapshot.peers());
         }
     }
 
