@@ -8,6 +8,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.revocation.Revocations;
@@ -41,6 +42,7 @@ public final class Database {
     private final Requests requests;
     private final Attachments attachments;
     private final Presence presence;
+    private final ConnectionChooser chooser;
     private final RemoteQueries remoteQueries;
     private final ActiveSettings settings;
     private final SmallPeerInfo smallPeerInfo;
@@ -97,6 +99,7 @@ public final class Database {
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS));
         this.presence = new Presence(config.sync().peerKey(), config.sync().isServer(), env);
+        this.chooser = new ConnectionChooser(sync::connect, sync::disconnect);
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
         this.revocations =
@@ -219,6 +222,11 @@ public final class Database {
     /** Loop, except for {@link Presence#graph}. The peers of the mesh. */
     public Presence presence() {
         return presence;
+    }
+
+    /** Loop, except for {@link ConnectionChooser#statuses}. Chooses the discovered peers to connect to. */
+    public ConnectionChooser chooser() {
+        return chooser;
     }
 
     /** Loop, except for the list of connected peers. Queries from a server to its devices. */

@@ -39,6 +39,7 @@ public final class Tuning {
     public static List<Threshold> allThresholds() {
         List<Threshold> all = new ArrayList<>();
         all.addAll(List.of(ChannelThreshold.values()));
+        all.addAll(List.of(ChooserThreshold.values()));
         all.addAll(List.of(DiskThreshold.values()));
         all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(ListenerThreshold.values()));

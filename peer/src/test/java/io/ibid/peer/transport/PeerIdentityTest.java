@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.mesh.Candidate;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -241,8 +242,7 @@ class PeerIdentityTest {
         discovering.sync().start(List.of(), List.of());
         discovering
                 .sync()
-                .setDiscovered(
-                        List.of(PeerAddress.parse(server.sync().listening().getFirst())));
+                .setDiscovered("test", List.of(Candidate.onLan(server.sync().listening(), "")));
         assertThat(isServerFor(discovering, server)).isFalse();
 
         OpenDatabase dialled = listening(device());

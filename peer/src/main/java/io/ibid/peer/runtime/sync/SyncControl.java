@@ -5,6 +5,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.mesh.Candidate;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
@@ -30,7 +31,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -62,7 +62,6 @@ public final class SyncControl {
     private @Nullable PeerCredential published;
 
     private List<String> configured = List.of();
-    private List<String> discovered = List.of();
     private Phase phase = Phase.STOPPED;
 
     /** @param onStart runs after each call of {@link #start} that succeeds */
@@ -229,14 +228,17 @@ public final class SyncControl {
     }
 
     /**
-     * Replaces the addresses that were discovered and not configured. They are dialled while sync is active. A peer at such an address is a
-     * server only if its certificate says so.
+     * Replaces the peers that a source, such as mDNS, has discovered. While sync is active, the connection rule decides which are dialled.
+     * A discovered peer is a server only if its certificate says so. Does not block.
      */
-    public synchronized void setDiscovered(List<PeerAddress> addresses) {
-        discovered = addresses.stream().map(PeerAddress::toString).toList();
-        if (phase == Phase.ACTIVE) {
-            onLoop(this::dial);
-        }
+    public void setDiscovered(String source, List<Candidate> candidates) {
+        List<Candidate> copy = List.copyOf(candidates);
+        loop.execute(() -> database.chooser().setCandidates(source, copy));
+    }
+
+    /** Allows links between discovered peers only within this group. Configured addresses ignore it. */
+    public void setSyncGroup(long group) {
+        loop.execute(() -> database.chooser().setSyncGroup(group));
     }
 
     private static void trying(Runnable attempt, Consumer<RuntimeException> failed) {
@@ -276,15 +278,13 @@ public final class SyncControl {
 
     /** Loop, while the caller holds the lock and waits. */
     private void dial() {
-        List<String> addresses =
-                Stream.concat(configured.stream(), discovered.stream()).toList();
         for (String address : List.copyOf(dialled)) {
-            if (!addresses.contains(address)) {
+            if (!configured.contains(address)) {
                 dialled.remove(address);
                 database.sync().disconnect(address);
             }
         }
-        for (String address : addresses) {
+        for (String address : configured) {
             if (dialled.add(address)) {
                 if (ServerAddress.isUrl(address)) {
                     database.sync().deliveries().expectServer();
