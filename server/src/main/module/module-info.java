@@ -17,6 +17,8 @@ module ibid.server {
     requires org.slf4j;
     requires org.snakeyaml.engine;
 
+    uses io.ibid.server.transfer.FileFormats;
+
     provides io.ibid.peer.runtime.HttpListener with
             io.ibid.server.HelidonHttpListener;
 }

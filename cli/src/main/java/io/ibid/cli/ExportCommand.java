@@ -2,15 +2,14 @@ package io.ibid.cli;
 
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.transfer.ExportFormat;
 import io.ibid.cli.transfer.Exporter;
 import io.ibid.cli.transfer.Feedback;
+import io.ibid.cli.transfer.TerminalFeedback;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,25 +37,8 @@ final class ExportCommand implements Callable<Integer> {
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
-    @Option(
-            names = "--collection",
-            paramLabel = "C",
-            description = "The collection to write. Default: all, in the ibid format.")
-    private @Nullable String collection;
-
-    @Option(
-            names = "--where",
-            paramLabel = "CONDITION",
-            defaultValue = "",
-            description = "Only documents that meet this condition.")
-    private String where;
-
-    @Option(
-            names = "--format",
-            paramLabel = "ibid|json|jsonl|csv|tsv",
-            description =
-                    "The format. Default: by the file's name, else jsonl for a collection and ibid for a database.")
-    private @Nullable ExportFormat format;
+    @Mixin
+    private ExportChoice choice = new ExportChoice();
 
     @Option(
             names = "--force",
@@ -72,15 +54,12 @@ final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        if (collection == null && !where.isBlank()) {
-            throw CommandFailure.usage("--where needs --collection");
-        }
         boolean isStdout = file.equals("-");
-        ExportFormat chosen = format == null ? ExportFormat.of(Path.of(file), collection == null) : format;
-        Feedback feedback =
-                new Feedback(spec.commandLine().getErr(), Console.showsProgress() && !isStdout, new Cancellation());
+        ExportFormat chosen = choice.formatFor(Path.of(file));
+        Feedback feedback = new TerminalFeedback(
+                spec.commandLine().getErr(), Console.showsProgress() && !isStdout, new Cancellation());
         try (StatementClient client = database.openExisting()) {
-            Exporter exporter = new Exporter(client, collection, where, feedback);
+            Exporter exporter = choice.exporter(client, feedback);
             if (isStdout) {
                 exporter.write(out, Console.printsToTerminal(), chosen);
             } else {

@@ -44,6 +44,7 @@ import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
 import io.ibid.server.sync.SyncEndpoint;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.server.transfer.TransferHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +133,12 @@ final class Features {
         RemoteHandler remote = new RemoteHandler(served, audit);
         routes.add(Route.database(POST, "/api/v4|v5/sync/remote_execute", Role.READ, remote::execute)
                 .withErrors(RemoteHandler::sendError));
+
+        TransferHandler transfers = new TransferHandler(served, audit);
+        closeOnStop.accept(transfers::stop);
+        drain.endStreamsWith(transfers::stop);
+        routes.add(Route.database(POST, "/api/v5/import", Role.WRITE, transfers::importFile));
+        routes.add(Route.database(GET, "/api/v5/export", Role.READ, transfers::export));
 
         AttachmentHandler attachments = new AttachmentHandler(served);
         for (String prefix : List.of("/api/v4|v5", "")) {

@@ -35,6 +35,7 @@ import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.admin.BackupRouteTest;
 import io.ibid.server.api.ObserveTest;
 import io.ibid.server.auth.ApiKey;
+import io.ibid.server.transfer.TransferRoutesTest;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -84,6 +85,7 @@ final class ServerThresholdTest {
         remoteQueriesAreBounded();
         aBusyServerDelaysADeviceAndLosesNothing();
         scansOfAnyPaceGiveAllRows();
+        TransferRoutesTest.transfersAreBoundedAndFreed(directory.resolve("transfers"), production);
         ObserveTest.aRestrictedKeyHasAQuota(directory.resolve("quota"), production);
         ObserveTest.streamsAreBoundedAndFreed(directory.resolve("observe"), production);
         assertThatThrownBy(() -> withTuning(production, () -> ApiKey.of("short")))

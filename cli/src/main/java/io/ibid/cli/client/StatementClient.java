@@ -1,27 +1,9 @@
 package io.ibid.cli.client;
 
-import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
-import java.io.InputStream;
-import org.jspecify.annotations.Nullable;
 
 /** Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL. */
-public interface StatementClient extends AutoCloseable {
-
-    /**
-     * Runs one statement.
-     *
-     * @param arguments what the statement names with a colon
-     * @param cancellation stops the statement, also while its rows are read
-     * @throws io.ibid.cli.terminal.CommandFailure when the other side refuses or cannot be reached
-     * @throws io.ibid.core.error.IbidException when the statement fails
-     */
-    Answer execute(String statement, Value.Struct arguments, Cancellation cancellation);
-
-    /** Runs one statement that nobody will stop. */
-    default Answer execute(String statement, Value.Struct arguments) {
-        return execute(statement, arguments, new Cancellation());
-    }
+public interface StatementClient extends DatabaseClient, AutoCloseable {
 
     /**
      * Shows the result of a query now and whenever it may have changed, until the watch is closed.
@@ -46,19 +28,6 @@ public interface StatementClient extends AutoCloseable {
         /** The query could not be run this time. */
         void failed(RuntimeException failure);
     }
-
-    /** The content of an attachment, whose stream the caller closes; null when the database does not have all of it. */
-    @Nullable
-    Content openAttachment(AttachmentId id);
-
-    /** The bytes of an attachment. */
-    record Content(long length, InputStream bytes) {}
-
-    /** Stores the rest of the stream as the content of an attachment. */
-    void addAttachment(InputStream content);
-
-    /** Whether the database is reached over HTTP. */
-    boolean isRemote();
 
     /** Where the database is, as a person would say it: a folder or a URL. */
     String place();

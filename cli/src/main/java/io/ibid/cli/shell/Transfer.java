@@ -5,6 +5,7 @@ import io.ibid.cli.transfer.Exporter;
 import io.ibid.cli.transfer.Feedback;
 import io.ibid.cli.transfer.ImportOptions;
 import io.ibid.cli.transfer.Importer;
+import io.ibid.cli.transfer.TerminalFeedback;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ final class Transfer {
     }
 
     private static Feedback feedback(Session session, boolean mayShowProgress) {
-        return new Feedback(
+        return new TerminalFeedback(
                 session.screen().err(), mayShowProgress && session.screen().isInteractive(), session.cancellation());
     }
 

@@ -3,7 +3,7 @@ package io.ibid.cli.terminal;
 import java.io.PrintWriter;
 
 /** One line on stderr that rewrites itself; nothing at all when stderr is no terminal. */
-public final class ProgressBar implements AutoCloseable {
+public final class ProgressBar implements Progress {
     private static final int WIDTH = 24;
     private static final long REDRAW_MS = 100;
 
@@ -19,12 +19,7 @@ public final class ProgressBar implements AutoCloseable {
         this.shown = shown;
     }
 
-    /**
-     * Shows how far the work is.
-     *
-     * @param done how much of {@code total} is done, in any unit; a total of 0 or less is unknown and shows no bar
-     * @param documents how many documents that is
-     */
+    @Override
     public void update(long done, long total, long documents) {
         long now = elapsedMs();
         if (!shown || now - drawnMs < REDRAW_MS) {
@@ -52,6 +47,7 @@ public final class ProgressBar implements AutoCloseable {
         err.flush();
     }
 
+    @Override
     public boolean isShown() {
         return shown;
     }

@@ -4,8 +4,8 @@ import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_BYTES;
 import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
 
 import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.DatabaseClient;
 import io.ibid.cli.client.Names;
-import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.transfer.file.Entry;
@@ -31,7 +31,7 @@ final class BatchWriter {
     /** The place in a statement that the user has never seen, with which the database's messages end. */
     private static final Pattern PLACE = Pattern.compile("(?s) \\(line \\d+, column \\d+\\).*");
 
-    private final StatementClient client;
+    private final DatabaseClient client;
     private final InputFile file;
     private final ImportOptions.Conflict conflict;
     private final Map<Target, List<Entry.Document>> batch = new LinkedHashMap<>();
@@ -45,7 +45,7 @@ final class BatchWriter {
 
     private record Target(String collection, String declarations) {}
 
-    BatchWriter(StatementClient client, InputFile file, ImportOptions.Conflict conflict) {
+    BatchWriter(DatabaseClient client, InputFile file, ImportOptions.Conflict conflict) {
         this.client = client;
         this.file = file;
         this.conflict = conflict;

@@ -2,8 +2,8 @@ package io.ibid.cli.transfer;
 
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.Cancellation;
+import io.ibid.cli.client.DatabaseClient;
 import io.ibid.cli.client.Names;
-import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.transfer.file.TypedDocument;
 import io.ibid.core.value.Value;
@@ -22,7 +22,7 @@ final class DocumentQuery implements AutoCloseable {
     /** The column that carries the result of {@code field_types} beside the fields of a document. */
     private static final String TYPES = "~ibid_field_types";
 
-    private final StatementClient client;
+    private final DatabaseClient client;
     private final String collection;
     private final String where;
     private final Cancellation cancellation;
@@ -35,7 +35,7 @@ final class DocumentQuery implements AutoCloseable {
     private Value last = Value.MISSING;
 
     /** @param where blank for all documents */
-    DocumentQuery(StatementClient client, String collection, String where, Cancellation cancellation) {
+    DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
         this.client = client;
         this.collection = Names.quoted(collection);
         this.where = where;

@@ -3,12 +3,12 @@ package io.ibid.cli.transfer;
 import static io.ibid.core.threshold.TransferThreshold.EXPORT_REMEMBERED_ATTACHMENTS;
 
 import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.DatabaseClient;
 import io.ibid.cli.client.Names;
-import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.FileErrors;
-import io.ibid.cli.terminal.ProgressBar;
+import io.ibid.cli.terminal.Progress;
 import io.ibid.cli.transfer.csv.CsvDocumentWriter;
 import io.ibid.cli.transfer.file.DocumentWriter;
 import io.ibid.cli.transfer.file.TypedDocument;
@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Exports a collection or a database. Each collection is as of one moment, where {@link DocumentQuery} can have it so. One use. */
 public final class Exporter {
-    private final StatementClient client;
+    private final DatabaseClient client;
     private final @Nullable String collection;
     private final String where;
     private final Feedback feedback;
-    private final ProgressBar progress;
+    private final Progress progress;
     private final Warnings warnings = new Warnings();
+    private final long startedNs = System.nanoTime();
     private long total;
     private long documents;
     private long attachments;
@@ -47,12 +48,12 @@ public final class Exporter {
      * @param collection null for the whole database
      * @param where only documents that meet this condition; blank for all
      */
-    public Exporter(StatementClient client, @Nullable String collection, String where, Feedback feedback) {
+    public Exporter(DatabaseClient client, @Nullable String collection, String where, Feedback feedback) {
         this.client = client;
         this.collection = collection;
         this.where = where;
         this.feedback = feedback;
-        this.progress = feedback.progressBar("exporting");
+        this.progress = feedback.beginProgress("exporting");
     }
 
     /** Writes to a stream. */
@@ -63,7 +64,7 @@ public final class Exporter {
             throw CommandFailure.failure("cannot complete the export: " + FileErrors.reason(failed));
         }
         out.flush();
-        warnings.print(feedback.err());
+        warnings.reportTo(feedback::warn);
     }
 
     /**
@@ -80,10 +81,10 @@ public final class Exporter {
         } catch (IOException unwritable) {
             throw CommandFailure.failure("cannot write " + path + ": " + FileErrors.reason(unwritable));
         }
-        warnings.print(feedback.err());
+        warnings.reportTo(feedback::warn);
         return "exported " + Count.of(documents, "document")
                 + (attachments == 0 ? "" : " and " + Count.of(attachments, "attachment")) + " to " + path + " in "
-                + Count.duration(progress.elapsedMs());
+                + Count.duration((System.nanoTime() - startedNs) / 1_000_000);
     }
 
     /** @param folder for temporary files; null for the system's */
@@ -179,7 +180,7 @@ public final class Exporter {
 
     private void writeAttachment(ArchiveWriter archive, AttachmentId id, String name, TypedDocument document)
             throws IOException {
-        StatementClient.Content content = client.openAttachment(id);
+        DatabaseClient.Content content = client.openAttachment(id);
         if (content == null) {
             warnings.add(
                     "absent attachment",

@@ -1,18 +1,15 @@
 package io.ibid.cli.transfer;
 
 import io.ibid.cli.client.Cancellation;
-import io.ibid.cli.terminal.ProgressBar;
-import java.io.PrintWriter;
+import io.ibid.cli.terminal.Progress;
 
-/**
- * The connection of an import or export to its user.
- *
- * @param err takes warnings and the progress bar
- * @param cancellation ends the work
- */
-public record Feedback(PrintWriter err, boolean showsProgress, Cancellation cancellation) {
+/** The connection of an import or export to its user. */
+public interface Feedback {
+    void warn(String sentence);
 
-    ProgressBar progressBar(String verb) {
-        return new ProgressBar(err, verb, showsProgress);
-    }
+    /** @param verb what is being done, such as {@code importing} */
+    Progress beginProgress(String verb);
+
+    /** Ends the work. */
+    Cancellation cancellation();
 }

@@ -1,13 +1,14 @@
 package io.ibid.cli.transfer;
 
-import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.client.DatabaseClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;
-import io.ibid.cli.terminal.ProgressBar;
+import io.ibid.cli.terminal.Progress;
 import io.ibid.cli.transfer.csv.CsvOptions;
 import io.ibid.cli.transfer.csv.CsvSource;
 import io.ibid.cli.transfer.file.EntrySource;
+import io.ibid.cli.transfer.file.FileName;
 import io.ibid.cli.transfer.file.InputFile;
 import io.ibid.cli.transfer.file.Warnings;
 import io.ibid.cli.transfer.json.ArchiveSource;
@@ -27,12 +28,19 @@ public final class Importer {
     private static final Pattern JSON_OR_NOTHING = Pattern.compile("\\s*([{\\[]|/[/*]|$)");
 
     private final Path path;
+    private final FileName name;
     private final ImportOptions options;
     private final Feedback feedback;
     private final Warnings warnings = new Warnings();
 
     public Importer(Path path, ImportOptions options, Feedback feedback) {
+        this(path, FileName.of(path), options, feedback);
+    }
+
+    /** @param name what the user calls the file, which may be a temporary copy */
+    public Importer(Path path, FileName name, ImportOptions options, Feedback feedback) {
         this.path = path;
+        this.name = name;
         this.options = options;
         this.feedback = feedback;
     }
@@ -44,12 +52,12 @@ public final class Importer {
      * @return what was done, as a sentence
      * @throws CommandFailure naming the line of what was refused, and how much was imported before
      */
-    public String run(Supplier<StatementClient> database) {
+    public String run(Supplier<? extends DatabaseClient> database) {
         long startedNs = System.nanoTime();
-        try (InputFile file = InputFile.open(path, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
             EntrySource source = validate(file, new Validation(file, warnings, () -> Optional.of(database.get())));
             BatchWriter writer = new BatchWriter(database.get(), file, options.conflict());
-            try (ProgressBar progress = watch(file, "importing", writer::processed)) {
+            try (Progress progress = watch(file, "importing", writer::processed)) {
                 source.read(writer::add);
                 writer.flush();
             } catch (CommandFailure | IbidException failure) {
@@ -61,7 +69,7 @@ public final class Importer {
 
     /** Validates the file without a database; returns the lines that tell what was detected, with the first documents. */
     public List<String> dryRun() {
-        try (InputFile file = InputFile.open(path, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
             Validation validation = new Validation(file, warnings, Optional::empty);
             EntrySource source = validate(file, validation);
             List<String> lines = new ArrayList<>();
@@ -76,10 +84,10 @@ public final class Importer {
     private EntrySource validate(InputFile file, Validation validation) {
         try {
             EntrySource source;
-            try (ProgressBar progress = watch(file, "analysing", () -> 0)) {
+            try (Progress progress = watch(file, "analysing", () -> 0)) {
                 source = detect(file);
             }
-            try (ProgressBar progress = watch(file, "checking", validation::documents)) {
+            try (Progress progress = watch(file, "checking", validation::documents)) {
                 validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL);
             }
             return source;
@@ -88,13 +96,13 @@ public final class Importer {
                     ? refusal
                     : CommandFailure.failure(refusal.getMessage() + ". Nothing was imported.");
         } finally {
-            warnings.print(feedback.err());
+            warnings.reportTo(feedback::warn);
         }
     }
 
     /** Shows how far the file is read from now on, and ends the read when the user cancels. */
-    private ProgressBar watch(InputFile file, String verb, LongSupplier documents) {
-        ProgressBar progress = feedback.progressBar(verb);
+    private Progress watch(InputFile file, String verb, LongSupplier documents) {
+        Progress progress = feedback.beginProgress(verb);
         file.onProgress(position -> {
             progress.update(position, file.size(), documents.getAsLong());
             if (feedback.cancellation().isRequested()) {

@@ -3,7 +3,8 @@ package io.ibid.cli.transfer;
 import static io.ibid.core.threshold.TransferThreshold.UPLOAD_BYTES;
 
 import io.ibid.cli.client.Answer;
-import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.client.DatabaseClient;
+import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.transfer.file.Entry;
 import io.ibid.cli.transfer.file.EntrySource;
@@ -32,7 +33,7 @@ final class Validation {
 
     private final InputFile file;
     private final Warnings warnings;
-    private final Supplier<Optional<StatementClient>> database;
+    private final Supplier<Optional<DatabaseClient>> database;
     private final List<String> preview = new ArrayList<>();
     private long documentBytesMax = RecordLimit.STANDARD_DOCUMENT_BYTES;
     private long documents;
@@ -40,7 +41,7 @@ final class Validation {
     private @Nullable Long firstLineWithoutId;
 
     /** @param database asked only about an entry beyond the standard limits; empty in a dry run */
-    Validation(InputFile file, Warnings warnings, Supplier<Optional<StatementClient>> database) {
+    Validation(InputFile file, Warnings warnings, Supplier<Optional<DatabaseClient>> database) {
         this.file = file;
         this.warnings = warnings;
         this.database = database;
@@ -146,19 +147,22 @@ final class Validation {
         }
     }
 
-    private void readDocumentLimit(StatementClient client) {
+    private void readDocumentLimit(DatabaseClient client) {
         String name = Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.name();
         try (Answer answer = client.execute("SHOW " + name, Value.Struct.EMPTY)) {
             Value.Struct row = answer.next();
             if (row != null && row.get(name) instanceof Value.Int(long bytes)) {
                 documentBytesMax = bytes;
             }
+        } catch (IbidException | CommandFailure refused) { // only an administrator may read settings
+            warnings.add("cannot read " + name + ", so its default applies: "
+                    + String.valueOf(refused.getMessage()).lines().findFirst().orElse(""));
         }
     }
 
     private void check(Entry.Attachment attachment) {
         if (UPLOAD_BYTES.isExceededBy(attachment.length())
-                && database.get().filter(StatementClient::isRemote).isPresent()) {
+                && database.get().filter(DatabaseClient::isRemote).isPresent()) {
             throw file.failure(
                     attachment.line(),
                     "the attachment has " + Count.bytes(attachment.length()) + ", and a server accepts "

@@ -48,7 +48,7 @@ final class TestDatabase implements AutoCloseable {
 
     private Feedback feedback() {
         err = new StringWriter();
-        return new Feedback(new PrintWriter(err), false, new Cancellation());
+        return new TerminalFeedback(new PrintWriter(err), false, new Cancellation());
     }
 
     String warnings() {

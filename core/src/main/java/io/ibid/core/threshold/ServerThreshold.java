@@ -60,6 +60,8 @@ public enum ServerThreshold implements Threshold {
     RUNNING_BACKUPS(Range.limit(2)),
     /** Time without progress after which either side gives up a backup. */
     BACKUP_STALL_MS(Range.limit(60_000)),
+    /** Imports and exports that run at once; a further one gets 503. */
+    HTTP_TRANSFERS(Range.limit(4)),
     /** Open streams of {@code store/observe}; a further one gets 503. */
     HTTP_OBSERVE_STREAMS(Range.limit(1_024)),
     /** Open streams of one key or user with restricted permissions; a further one gets 429. */

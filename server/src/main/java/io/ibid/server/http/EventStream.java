@@ -7,6 +7,8 @@ import io.helidon.http.HeaderValues;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.webserver.http.ServerResponse;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,12 @@ public final class EventStream {
             transmit(() -> rows.sendTo(out));
         }
         answer.tail(Format.JSON, this::write);
+        finish(END_OF_EVENT);
+    }
+
+    public void send(Value event) {
+        write(DATA);
+        write(Json.write(event).getBytes(StandardCharsets.UTF_8));
         finish(END_OF_EVENT);
     }
 

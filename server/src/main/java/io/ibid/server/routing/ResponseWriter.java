@@ -91,7 +91,8 @@ final class ResponseWriter {
     /** A failure after the first byte can only be reported by closing the connection. */
     private void stream(int status, String contentType, long length, Exchange.BodyWriter body) {
         begin(status, contentType);
-        if (isHead()) {
+        // A stream that nothing is written to would not send the status before a watched connection is closed.
+        if (isHead() || length == 0) {
             response.send();
             return;
         }

@@ -95,6 +95,65 @@ paths:
             text/event-stream: {schema: {type: string}, x-event-schema: {$ref: '#/components/schemas/Result'}}
         <<: *statementErrors
 
+  /api/v5/import:
+    post:
+      operationId: importFile
+      tags: [store]
+      summary: Import a file of JSON, JSON lines, CSV or TSV, or an archive
+      description: The whole file is validated, and then written in batches. The parameters are the options of `ibid import`.
+      x-role: write
+      parameters:
+        - {name: collection, in: query, description: An archive needs none., schema: {type: string}, example: imported}
+        - {name: name, in: query, description: 'The name of the file, for messages and for its extension.', schema: {type: string}}
+        - {name: on-conflict, in: query, schema: {type: string, enum: [fail, nothing, update], default: fail}}
+        - {name: dry-run, in: query, description: 'Report what was detected, and write nothing.', schema: {type: boolean}}
+        - {name: encoding, in: query, schema: {type: string}}
+        - {name: types, in: query, description: 'CSV: read numbers, booleans and JSON in cells.', schema: {type: boolean}}
+        - {name: separator, in: query, description: 'CSV: one character, or `tab`.', schema: {type: string}}
+        - {name: header-line, in: query, description: 'CSV: the line that names the fields.', schema: {type: integer, minimum: 1}}
+        - {name: decimal, in: query, description: 'CSV: the decimal mark.', schema: {type: string, enum: [point, comma]}}
+        - {name: records, in: query, description: 'JSON: the path of the records.', schema: {type: string}}
+        - {name: keep-wrappers, in: query, description: 'JSON: leave the wrappers of MongoDB as objects.', schema: {type: boolean}}
+      requestBody:
+        required: true
+        content:
+          application/octet-stream: {schema: {type: string, format: binary}, example: '{"_id": "c9"}'}
+      responses:
+        '200':
+          description: >-
+            The file is imported. With `Accept: text/event-stream`, events with `progress` come first, and the last event is this
+            object or has an `error`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [report, warnings]
+                properties:
+                  report: {type: array, description: 'What was done, or what a dry run has found.', items: {type: string}}
+                  warnings: {type: array, items: {type: string}}
+        <<: *bodyErrors
+
+  /api/v5/export:
+    get:
+      operationId: exportFile
+      tags: [store]
+      summary: Export a collection, or the whole database as an archive
+      description: The parameters are the options of `ibid export`.
+      x-role: read
+      parameters:
+        - {name: collection, in: query, description: 'Without it, all collections.', schema: {type: string}, example: imported}
+        - {name: where, in: query, description: A DQL condition., schema: {type: string}}
+        - {name: format, in: query, description: 'By default `jsonl`, or `ibid` without a collection.', schema: {type: string, enum: [json, jsonl, csv, tsv, ibid]}}
+      responses:
+        '200':
+          description: >-
+            The file. With `Accept: text/event-stream`, events with `progress`, then `size`, then each `chunk` in base64, and last
+            `warnings`, with an `error` if the export has failed.
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        <<: *errors
+
   # ---- attachments
 
   /api/v5/attachments/upload:

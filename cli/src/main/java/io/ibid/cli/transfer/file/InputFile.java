@@ -76,8 +76,7 @@ public final class InputFile implements AutoCloseable {
      * @param file {@code -} for stdin
      * @param encoding null to detect it
      */
-    public static InputFile open(Path file, @Nullable Charset encoding, Warnings warnings) {
-        FileName name = FileName.of(file);
+    public static InputFile open(Path file, FileName name, @Nullable Charset encoding, Warnings warnings) {
         if (Files.isDirectory(file)) {
             throw CommandFailure.failure(file + " is a folder");
         }

@@ -2,12 +2,11 @@ package io.ibid.cli.transfer.file;
 
 import static io.ibid.core.threshold.TransferThreshold.TRANSFER_LISTED_WARNINGS;
 
-import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The warnings of one import or export: for each topic the first one, and how often the topic came up. */
@@ -41,13 +40,13 @@ public final class Warnings {
         }
     }
 
-    public void print(PrintWriter err) {
+    public void reportTo(Consumer<String> user) {
         for (Warning warning : byTopic.values()) {
             String times = warning.repetitions == 0 ? "" : " (" + Count.of(warning.repetitions + 1, "time") + ")";
-            Console.warning(err, Printable.line(warning.sentence) + times);
+            user.accept(Printable.line(warning.sentence) + times);
         }
         if (unlisted > 0) {
-            Console.warning(err, "and " + Count.number(unlisted) + " more");
+            user.accept("and " + Count.number(unlisted) + " more");
         }
     }
 

@@ -1,0 +1,19 @@
+package io.ibid.server.transfer;
+
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads and writes files of documents. The command line provides it through {@link java.util.ServiceLoader}, so the routes behave like
+ * {@code ibid import} and {@code ibid export}, and an application that embeds the server does not carry the formats.
+ *
+ * <p>The options are the request's query parameters. Both methods throw an {@link io.ibid.core.error.IbidException} that says what is wrong.
+ */
+public interface FileFormats {
+    /** Returns the lines that tell what was done. */
+    List<String> importFile(Path file, Map<String, String> options, Transfer transfer);
+
+    void export(OutputStream out, Map<String, String> options, Transfer transfer);
+}

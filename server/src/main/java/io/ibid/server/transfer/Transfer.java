@@ -1,0 +1,104 @@
+package io.ibid.server.transfer;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.server.api.ServedDatabase;
+import io.ibid.server.audit.StatementAudit;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Principal;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** One running import or export: the database with the caller's rights, and what the caller is told. Thread-safe. */
+public final class Transfer {
+    private final ServedDatabase database;
+    private final Principal principal;
+    private final StatementAudit audit;
+    private final List<Value> warnings = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private volatile Value.Struct progress = progress("starting", 0, 0, 0);
+    private volatile @Nullable Failure statementFailure;
+
+    Transfer(ServedDatabase database, Principal principal, StatementAudit audit) {
+        this.database = database;
+        this.principal = principal;
+        this.audit = audit;
+    }
+
+    /** Runs a statement without a time limit, since one SELECT reads a whole collection. */
+    public ServedDatabase.Outcome execute(String statement, Value.Struct arguments) {
+        try {
+            ServedDatabase.Outcome outcome = database.execute(
+                    statement,
+                    arguments,
+                    new ServedDatabase.Terms(false, Integer.MAX_VALUE, cancelled::isDone, principal));
+            audit.onFinished(statement, null);
+            statementFailure = null;
+            return outcome;
+        } catch (IbidException e) {
+            Failure failure = Failure.of(e, Deadline.ofRequest());
+            audit.onFinished(statement, failure);
+            statementFailure = failure;
+            throw e;
+        }
+    }
+
+    public Optional<HeldContent> attachment(AttachmentId id) {
+        return database.attachment(id, principal.permissions());
+    }
+
+    public void addAttachment(InputStream content) {
+        database.addAttachment(content, principal.permissions()).close();
+    }
+
+    public void warn(String sentence) {
+        warnings.add(Value.of(sentence));
+    }
+
+    /** @param done how much of {@code total} is done, in any unit; a total of 0 is unknown */
+    public void reportProgress(String phase, long done, long total, long documents) {
+        progress = progress(phase, done, total, documents);
+    }
+
+    private static Value.Struct progress(String phase, long done, long total, long documents) {
+        return Value.Struct.builder()
+                .put("phase", Value.of(phase))
+                .put("done", Value.of(done))
+                .put("total", Value.of(total))
+                .put("documents", Value.of(documents))
+                .build();
+    }
+
+    /** Runs the action once the client has left, its key is no longer valid, or the server stops. */
+    public void whenCancelled(Runnable action) {
+        var unused = cancelled.thenRun(action);
+    }
+
+    void cancel() {
+        cancelled.complete(null);
+    }
+
+    Value.Struct progress() {
+        return progress;
+    }
+
+    Value warnings() {
+        return new Value.Array(List.copyOf(warnings));
+    }
+
+    /** The failure for the client. If a statement has caused it, it has that statement's status and code. */
+    Failure failure(Throwable cause) {
+        Failure reported = Failure.of(cause, Deadline.ofRequest());
+        Failure statement = statementFailure;
+        return statement == null || reported.status() != 400
+                ? reported
+                : new Failure(statement.status(), statement.code(), reported.description(), statement.headers());
+    }
+}
