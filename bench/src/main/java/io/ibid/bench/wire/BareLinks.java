@@ -1,5 +1,6 @@
 package io.ibid.bench.wire;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.peer.transport.PeerAddress;
@@ -61,8 +62,8 @@ final class BareLinks implements AutoCloseable {
                 }
 
                 @Override
-                public void failed(String reason) {
-                    throw new AssertionError(reason);
+                public void failed(ConnectionFailure failure) {
+                    throw new AssertionError(failure.text());
                 }
             });
         }

@@ -1,5 +1,7 @@
 package io.ibid.core.env;
 
+import io.ibid.core.threshold.DiagnosisThreshold;
+
 /**
  * Why a connection could not be made, or was rejected. Programs decide by the kind, and never by the text.
  *
@@ -14,6 +16,8 @@ public record ConnectionFailure(Kind kind, String text) {
         REFUSED,
         /** The host did not respond, or there is no route to it. */
         NO_RESPONSE,
+        /** The other side does not speak the sync protocol. */
+        NOT_A_PEER,
         /** The server's TLS certificate is not trusted. */
         UNTRUSTED_SERVER,
         /** The two peers do not have the same shared key, or only one has a key. */
@@ -42,5 +46,15 @@ public record ConnectionFailure(Kind kind, String text) {
         /** The remote peer closed the connection during the handshake and gave no reason, as it does when its application denies it. */
         CLOSED,
         OTHER
+    }
+
+    /** The same failure with a text of bounded length, for keeping. */
+    public ConnectionFailure shortened() {
+        return DiagnosisThreshold.QUOTED_CHARS.isExceededBy(text.codePointCount(0, text.length()))
+                ? new ConnectionFailure(
+                        kind,
+                        text.substring(0, text.offsetByCodePoints(0, DiagnosisThreshold.QUOTED_CHARS.intValue()))
+                                + "...")
+                : this;
     }
 }

@@ -69,6 +69,9 @@ public interface Link {
         /** Everything queued so far has left; more may be sent. */
         void drained();
 
+        /** The link is about to close, for a cause that a diagnosis should name. Only the first call counts. */
+        default void failing(ConnectionFailure failure) {}
+
         /** The link is gone. Last call. */
         void closed(String reason);
     }

@@ -14,6 +14,11 @@ public interface Links {
         /** The handler that the core returns is told everything about the link from now on. */
         Link.Handler connected(Link link);
 
-        void failed(String reason);
+        void failed(ConnectionFailure failure);
+
+        /** For a network that cannot tell the kinds of failure apart. */
+        default void failed(String reason) {
+            failed(new ConnectionFailure(ConnectionFailure.Kind.OTHER, reason));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.peer.PeerRegistry;
@@ -48,7 +49,9 @@ final class Admission {
     static void rejectIfRevoked(Session session, @Nullable Revocation revocation) {
         if (revocation != null) {
             String reason = revocation.reason().isEmpty() ? "" : " (" + revocation.reason() + ")";
-            session.fail(FaultCode.AUTH, "the login was revoked" + reason + "; log in again");
+            String text = "the login was revoked" + reason + "; log in again";
+            session.failing(new ConnectionFailure(ConnectionFailure.Kind.LOGIN_REVOKED, text));
+            session.fail(FaultCode.AUTH, text);
         }
     }
 

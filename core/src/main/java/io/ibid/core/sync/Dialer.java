@@ -1,5 +1,6 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
@@ -63,8 +64,8 @@ final class Dialer implements Links.Dialler {
     /** The remote peer that last answered at this address. */
     private @Nullable PeerKey lastPeer;
 
-    /** Why the last attempt failed; empty after a success. */
-    private String lastError = "";
+    /** Why the last attempt failed; null after a success. */
+    private @Nullable ConnectionFailure lastFailure;
 
     /** The cause that was last logged as a warning; empty after a success. */
     private String lastWarning = "";
@@ -112,7 +113,7 @@ final class Dialer implements Links.Dialler {
 
     AddressStatus status() {
         boolean isConnected = phase instanceof Connected(Session session) && session.isOpen();
-        return new AddressStatus(address, lastPeer, isConnected, isConnected ? "" : lastError);
+        return new AddressStatus(address, lastPeer, isConnected, isConnected ? null : lastFailure);
     }
 
     boolean owns(Session session) {
@@ -136,9 +137,9 @@ final class Dialer implements Links.Dialler {
     }
 
     @Override
-    public void failed(String reason) {
+    public void failed(ConnectionFailure failure) {
         if (!(phase instanceof Stopped)) {
-            reportFailure(reason);
+            reportFailure(failure);
             backOff(0, false);
         }
     }
@@ -148,8 +149,9 @@ final class Dialer implements Links.Dialler {
         lastPeer = peer;
     }
 
-    void reportFailure(String cause) {
-        lastError = cause;
+    void reportFailure(ConnectionFailure failure) {
+        lastFailure = failure;
+        String cause = failure.text();
         onStatusChanged.run();
         if (!cause.equals(lastWarning)) {
             lastWarning = cause;
@@ -177,10 +179,13 @@ final class Dialer implements Links.Dialler {
         if (session.wasEstablished()) {
             resetAfterSuccess();
         } else if (error == null) {
-            lastError = "the connection ended during the handshake: " + reason;
+            ConnectionFailure known = session.failure();
+            lastFailure = new ConnectionFailure(
+                    known == null ? ConnectionFailure.Kind.CLOSED : known.kind(),
+                    "the connection ended during the handshake: " + reason);
             // A peer that is starting or stopping may close a few connections like this.
             if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentCloses)) {
-                reportFailure(lastError);
+                reportFailure(lastFailure);
             }
         }
         backOff(session.retryAfterMs(), error != null && error.isMisconfiguration());
@@ -195,7 +200,7 @@ final class Dialer implements Links.Dialler {
 
     private void resetAfterSuccess() {
         backoff.reset();
-        lastError = "";
+        lastFailure = null;
         lastWarning = "";
         silentCloses = 0;
     }

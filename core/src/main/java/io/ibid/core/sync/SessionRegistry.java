@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -42,6 +43,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private final ReceiverRegistry receivers;
     private final Admission admission;
     private final DisconnectLog disconnectLog = new DisconnectLog();
+    private final RecentRejections rejections;
     private final List<SideChannel> sideChannels = new ArrayList<>();
 
     /** Every session whose link has not closed yet, oldest first. */
@@ -60,6 +62,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
         this.receivers = receivers;
+        this.rejections = new RecentRejections(host.env().clock());
         this.admission =
                 new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal(), host.peers());
     }
@@ -178,6 +181,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
             return;
         }
         disconnectLog.reset(session);
+        rejections.onAdmitted(session.link().remoteAddress(), remote.peerKey());
         Dialer dialer = dialerOf(session);
         if (dialer != null) {
             dialer.onHello(remote.peerKey());
@@ -193,10 +197,12 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     @Override
     public void onError(Session session, FaultCode code, String text, boolean isFromRemote) {
         Dialer dialer = dialerOf(session);
-        boolean isRoutine = code == FaultCode.DUPLICATE || code == FaultCode.STOPPING;
-        if (dialer != null && !session.wasEstablished() && !isRoutine) {
-            dialer.reportFailure(
-                    (isFromRemote ? "the remote peer rejected the connection: " : "the handshake failed: ") + text);
+
+        ConnectionFailure failure = session.failure();
+        if (dialer != null && !session.wasEstablished() && failure != null) {
+            dialer.reportFailure(new ConnectionFailure(
+                    failure.kind(),
+                    (isFromRemote ? "the remote peer rejected the connection: " : "the handshake failed: ") + text));
         } else {
             disconnectLog.log(session, code, text, isFromRemote);
         }
@@ -240,6 +246,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
             recordProgress(session);
         }
         RemotePeer remote = session.remote();
+        ConnectionFailure failure = session.failure();
+        if (failure != null && !session.link().isDialler()) {
+            rejections.add(session.link().remoteAddress(), remote == null ? null : remote.peerKey(), failure);
+        }
         Dialer dialer = dialerOf(session);
         if (remote != null) {
             dialers.values().forEach(any -> any.onPeerDisconnected(remote.peerKey()));
@@ -324,6 +334,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
                 .mapToLong(session -> session.sender().deliveredUpTo())
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    RecentRejections rejections() {
+        return rejections;
     }
 
     /** Keeps the remote peers of idle sessions from expiring. */

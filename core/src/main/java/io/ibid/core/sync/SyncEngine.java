@@ -4,6 +4,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
@@ -144,6 +145,11 @@ public final class SyncEngine {
     /** Starts a session on a connection that a remote peer has dialed. */
     public Link.Handler accept(Link link) {
         return sessions.accept(link);
+    }
+
+    /** Records a remote peer's attempt to connect or log in that failed before it became a session. */
+    public void reportRejection(String address, @Nullable PeerKey peer, ConnectionFailure failure) {
+        sessions.rejections().add(address, peer, failure);
     }
 
     // ---- settings

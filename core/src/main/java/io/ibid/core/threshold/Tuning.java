@@ -40,6 +40,7 @@ public final class Tuning {
         List<Threshold> all = new ArrayList<>();
         all.addAll(List.of(ChannelThreshold.values()));
         all.addAll(List.of(ChooserThreshold.values()));
+        all.addAll(List.of(DiagnosisThreshold.values()));
         all.addAll(List.of(DiskThreshold.values()));
         all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(ListenerThreshold.values()));

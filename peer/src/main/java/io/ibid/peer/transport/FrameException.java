@@ -1,12 +1,16 @@
 package io.ibid.peer.transport;
 
-import java.io.IOException;
+import io.ibid.core.env.ConnectionFailure;
 
-/** The partner sent bytes that are no frame. */
-final class FrameException extends IOException {
+/** The remote peer sent bytes that are no frame. */
+final class FrameException extends ConnectionException {
     private static final long serialVersionUID = 1L;
 
     FrameException(String message) {
-        super(message);
+        this(ConnectionFailure.Kind.NOT_A_PEER, message);
+    }
+
+    FrameException(ConnectionFailure.Kind kind, String message) {
+        super(kind, message);
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_READ_BUFFER_BYTES;
 
+import io.ibid.core.env.ConnectionFailure;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +47,7 @@ final class FrameStream {
                 | (buffer[start + 2] & 0xff) << 8
                 | (buffer[start + 3] & 0xff);
         if (length < FrameCodec.PREFIX_BYTES || LINK_FRAME_BYTES.isExceededBy(length)) {
-            throw new FrameException(describeInvalid(length));
+            throw invalid(length);
         }
         start += HEADER_BYTES;
         byte[] frame = new byte[length];
@@ -64,15 +65,17 @@ final class FrameStream {
         return frame;
     }
 
-    private static String describeInvalid(int length) {
+    private static FrameException invalid(int length) {
         if (length == HTTP_RESPONSE) {
-            return "the remote side speaks HTTP; connect to a server's HTTP port by its URL";
+            return new FrameException("the remote side speaks HTTP; connect to a server's HTTP port by its URL");
         }
         if (length >>> 16 == TLS_ALERT || length >>> 16 == TLS_HANDSHAKE) {
-            return "the remote peer uses TLS, and this peer has no shared key (--shared-key) and no login with a provider (--login)";
+            return new FrameException(
+                    ConnectionFailure.Kind.OTHER_KEY,
+                    "the remote peer uses TLS, and this peer has no shared key (--shared-key) and no login with a provider (--login)");
         }
-        return "invalid frame length " + Integer.toUnsignedLong(length) + "; from " + FrameCodec.PREFIX_BYTES + " to "
-                + LINK_FRAME_BYTES.value() + " bytes are allowed";
+        return new FrameException("invalid frame length " + Integer.toUnsignedLong(length) + "; from "
+                + FrameCodec.PREFIX_BYTES + " to " + LINK_FRAME_BYTES.value() + " bytes are allowed");
     }
 
     private boolean fill() throws IOException {

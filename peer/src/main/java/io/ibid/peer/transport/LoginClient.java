@@ -3,6 +3,7 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
+import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
@@ -105,13 +106,13 @@ final class LoginClient {
         try {
             body = Json.parse(bytes.toByteArray());
         } catch (MalformedException e) {
-            throw new IOException(status + " and a body that is not JSON");
+            throw new ConnectionException(Kind.NOT_A_PEER, status + " and a body that is not JSON");
         }
         if (response.statusCode() == UNAUTHORIZED) {
-            throw new LoginRejectedException(reason(body), clientInfo(body));
+            throw new LoginRejectedException(kind(body, Kind.LOGIN_REJECTED), reason(body), clientInfo(body));
         }
         if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
-            throw new IOException(status + ": " + reason(body));
+            throw new ConnectionException(kind(body, Kind.OTHER), status + ": " + reason(body));
         }
         return struct;
     }
@@ -127,7 +128,8 @@ final class LoginClient {
             return exchange.get(LOGIN_RESPONSE_MS.startTimer(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             LOGIN_RESPONSE_MS.expired();
-            throw new IOException(
+            throw new ConnectionException(
+                    Kind.NO_RESPONSE,
                     "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failed
@@ -147,6 +149,13 @@ final class LoginClient {
                     "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
         }
         body.writeBytes(bytes);
+    }
+
+    private static Kind kind(Value body, Kind otherwise) {
+        boolean isUnknownDatabase = body instanceof Value.Struct struct
+                && struct.get("error") instanceof Value.Struct error
+                && error.get("code").equals(Value.of(Logins.UNKNOWN_DATABASE));
+        return isUnknownDatabase ? Kind.OTHER_DATABASE : otherwise;
     }
 
     private static String reason(Value body) {

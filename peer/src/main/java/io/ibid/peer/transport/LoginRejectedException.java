@@ -1,17 +1,17 @@
 package io.ibid.peer.transport;
 
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.CredentialRejectedException;
 import org.jspecify.annotations.Nullable;
 
 /** The server or its provider has rejected the token of a login. */
-public final class LoginRejectedException extends IbidException {
+public final class LoginRejectedException extends CredentialRejectedException {
     private static final long serialVersionUID = 1L;
 
     private final @Nullable String clientInfo;
 
-    LoginRejectedException(String reason, @Nullable String clientInfo) {
-        super(ErrorCode.AUTHENTICATION_FAILED, "the server rejected the login: " + reason);
+    LoginRejectedException(Kind kind, String reason, @Nullable String clientInfo) {
+        super(kind, "the server rejected the login: " + reason);
         this.clientInfo = clientInfo;
     }
 

@@ -2,6 +2,7 @@ package io.ibid.peer.transport;
 
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -27,6 +28,9 @@ import org.slf4j.Logger;
 public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
     public static final String DEVELOPMENT = "__playgroundProvider";
+
+    /** The {@code error.code} with which a server rejects a login for a database that it does not serve. */
+    public static final String UNKNOWN_DATABASE = "unknown-database";
 
     /** Why a link that showed the previous credential is closed. Its dialer reconnects at once. */
     static final String RENEWED = "the login was renewed";
@@ -71,10 +75,10 @@ public final class Logins {
         int running;
         /** Why the last attempt failed; null after a success. */
         @Nullable
-        String failure;
+        ConnectionFailure failure;
         /** The failure that a dial has last passed on. */
         @Nullable
-        String reported;
+        ConnectionFailure reported;
 
         Account(ServerAddress server, boolean isGuest) {
             this.server = server;
@@ -255,7 +259,7 @@ public final class Logins {
      *
      * @return why there is no login, in case there is none
      */
-    private String await(ServerAddress server) throws IOException {
+    private ConnectionFailure await(ServerAddress server) throws IOException {
         long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
         lock.lock();
         try {
@@ -271,7 +275,9 @@ public final class Logins {
                 account = accountAt(server);
             }
             account.reported = account.failure;
-            return Objects.requireNonNullElse(account.failure, "not logged in to this server");
+            return Objects.requireNonNullElse(
+                    account.failure,
+                    new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server"));
         } catch (InterruptedException e) {
             throw interrupted(e);
         } finally {
@@ -289,7 +295,7 @@ public final class Logins {
      * token serves only as long as the present token does not get one.
      */
     String credential(ServerAddress server) throws IOException {
-        String failure = await(server);
+        ConnectionFailure failure = await(server);
         Account account = locked(() -> accountAt(server));
         Secret secret = account.secret;
         Login login = current(server);
@@ -303,7 +309,7 @@ public final class Logins {
             login = current(server);
         }
         if (login == null) {
-            throw new IOException(failure);
+            throw new ConnectionException(failure);
         }
         return login.credential();
     }
@@ -337,13 +343,13 @@ public final class Logins {
             change(() -> recordSuccess(account, login));
             return login;
         } catch (IbidException refused) {
-            update(() -> recordFailure(account, String.valueOf(refused.getMessage())));
+            update(() -> recordFailure(account, NetworkErrors.classify(refused)));
             throw refused;
         } catch (IOException failed) {
-            String cause = NetworkErrors.describe(failed);
+            ConnectionFailure cause = NetworkErrors.classify(failed);
             log.debug("login at {} failed: {}", server, failed.toString());
             update(() -> recordFailure(account, cause));
-            throw new IOException(cause);
+            throw new ConnectionException(cause);
         } finally {
             update(() -> account.running--);
         }
@@ -361,7 +367,7 @@ public final class Logins {
     }
 
     /** While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here. */
-    private void recordFailure(Account account, String cause) {
+    private void recordFailure(Account account, ConnectionFailure cause) {
         if (!closed
                 && current(account.server) != null
                 && !cause.equals(account.failure)
@@ -369,7 +375,7 @@ public final class Logins {
             log.warn(
                     "cannot renew the login at {}: {}; sync ends when the current login expires",
                     account.server,
-                    cause);
+                    cause.text());
         }
         account.failure = cause;
     }

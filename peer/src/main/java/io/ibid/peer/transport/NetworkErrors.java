@@ -1,6 +1,12 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.CredentialRejectedException;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpResponse;
@@ -25,30 +31,51 @@ final class NetworkErrors {
     private NetworkErrors() {}
 
     static String describe(Throwable failure) {
+        return classify(failure).text();
+    }
+
+    static ConnectionFailure classify(Throwable failure) {
+        if (failure instanceof ConnectionException known) {
+            return known.failure();
+        }
+        if (failure instanceof CredentialRejectedException rejected) {
+            return rejected.failure();
+        }
+        if (failure instanceof IbidException refused) {
+            boolean needsCredential = refused.code() == ErrorCode.TRANSPORT_IDENTITY_REQUIRED;
+            return new ConnectionFailure(
+                    needsCredential ? Kind.NO_CREDENTIAL : Kind.OTHER, String.valueOf(refused.getMessage()));
+        }
         if (find(failure, UnknownHostException.class) != null
                 || find(failure, UnresolvedAddressException.class) != null) {
-            return "unknown host";
+            return new ConnectionFailure(Kind.UNKNOWN_HOST, "unknown host");
         }
         if (find(failure, WebSocketHandshakeException.class) instanceof WebSocketHandshakeException refused) {
-            return refusedUpgrade(refused.getResponse());
+            return new ConnectionFailure(Kind.NOT_A_PEER, refusedUpgrade(refused.getResponse()));
         }
         if (find(failure, HttpTimeoutException.class) != null || find(failure, SocketTimeoutException.class) != null) {
-            return "the connection timed out";
+            return new ConnectionFailure(Kind.NO_RESPONSE, "the connection timed out");
         }
         String message = innermostMessage(failure);
         if (find(failure, CertificateException.class) != null) {
-            return "the server's certificate is not trusted: " + message
-                    + " (trust a private CA with --ca FILE, or in the SDK with DittoConfig.Builder.serverCaFile)";
+            return new ConnectionFailure(
+                    Kind.UNTRUSTED_SERVER,
+                    "the server's certificate is not trusted: " + message
+                            + " (trust a private CA with --ca FILE, or in the SDK with DittoConfig.Builder.serverCaFile)");
         }
         String lowerCase = String.valueOf(message).toLowerCase(Locale.ROOT);
         if (find(failure, ConnectException.class) != null && (message == null || lowerCase.contains("refused"))) {
-            return "connection refused";
+            return new ConnectionFailure(Kind.REFUSED, "connection refused");
         }
         if (lowerCase.contains("connection reset") || lowerCase.contains("broken pipe")) {
-            return CLOSED_BY_REMOTE;
+            return new ConnectionFailure(Kind.CLOSED, CLOSED_BY_REMOTE);
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
-        return find(failure, SSLException.class) == null ? cause : "TLS failed: " + cause;
+        if (find(failure, SSLException.class) != null) {
+            return new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);
+        }
+        return new ConnectionFailure(
+                find(failure, SocketException.class) == null ? Kind.OTHER : Kind.NO_RESPONSE, cause);
     }
 
     private static String refusedUpgrade(HttpResponse<?> response) {

@@ -3,8 +3,9 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -71,18 +72,22 @@ sealed interface Proof {
                 throw rejected("the permissions in HELLO are not those of the certificate of the connection");
             }
             if (!local.isValid()) {
-                throw rejected(
+                throw new CredentialRejectedException(
+                        Kind.LOGIN_EXPIRED,
                         "the certificate of the listening peer has expired or was revoked; that peer must log in again");
             }
             Grant grant = Grant.decode(credential);
             long nowMs = System.currentTimeMillis();
             String subject = "the certificate of " + PeerKey.of(peerKey);
             if (grant.isExpiredAt(nowMs)) {
-                throw rejected(subject + " expired at " + Instant.ofEpochMilli(grant.expiresAtMs())
-                        + "; that peer must log in again");
+                throw new CredentialRejectedException(
+                        Kind.LOGIN_EXPIRED,
+                        subject + " expired at " + Instant.ofEpochMilli(grant.expiresAtMs())
+                                + "; that peer must log in again");
             }
             if (CERTIFICATE_CLOCK_SKEW_MS.isExceededBy(grant.issuedAtMs() - nowMs)) {
-                throw rejected(
+                throw new CredentialRejectedException(
+                        Kind.WRONG_CLOCK,
                         subject + " is not yet valid: it was issued at " + Instant.ofEpochMilli(grant.issuedAtMs())
                                 + "; correct the clock of the peer that checks it, or the server's");
             }
@@ -112,6 +117,6 @@ sealed interface Proof {
     }
 
     private static IbidException rejected(String reason) {
-        return new IbidException(ErrorCode.AUTHENTICATION_FAILED, reason);
+        return new CredentialRejectedException(Kind.LOGIN_REJECTED, reason);
     }
 }

@@ -2,10 +2,13 @@ package io.ibid.peer.transport;
 
 import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 
+import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -67,6 +70,7 @@ final class Tls {
         private final Identity identity;
         private final @Nullable PeerCredential credential;
         private final SSLSocket socket;
+        private boolean hasReachedCertificates;
         private boolean isLoginNegotiated;
 
         Handshake(Socket plain, Identity identity) throws IOException {
@@ -123,6 +127,7 @@ final class Tls {
 
         /** The socket knows the protocol by the time it asks for a certificate or shows one, and only while the handshake runs. */
         private void readProtocol() {
+            hasReachedCertificates = true;
             isLoginNegotiated = BY_LOGIN.equals(socket.getHandshakeApplicationProtocol());
         }
 
@@ -167,13 +172,27 @@ final class Tls {
                 socket.startHandshake();
             } catch (IOException failed) {
                 log.debug("TLS handshake with {} failed: {}", plain.getRemoteSocketAddress(), failed.toString());
-                throw new IOException(
-                        isLate.getNow(false)
-                                ? "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms"
-                                : describe(failed));
+                throw isLate.getNow(false)
+                        ? new ConnectionException(
+                                Kind.NO_RESPONSE,
+                                "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms")
+                        : new ConnectionException(kindOf(failed), describe(failed));
             } finally {
                 isLate.complete(false);
             }
+        }
+
+        /** A side that closes before any certificate was asked for may be a proxy or a port scanner, and says nothing about its key. */
+        private Kind kindOf(IOException failed) {
+            boolean isClosed = NetworkErrors.find(failed, EOFException.class) != null
+                    || NetworkErrors.find(failed, SocketException.class) != null;
+            if (isClosed && !hasReachedCertificates) {
+                return Kind.CLOSED;
+            }
+            if (group == null && credential == null) {
+                return Kind.NO_CREDENTIAL;
+            }
+            return isLoginNegotiated ? Kind.OTHER_AUTHORITY : Kind.OTHER_KEY;
         }
 
         /** How a peer without TLS, or one that rejects our certificate, ends the handshake depends on timing. */

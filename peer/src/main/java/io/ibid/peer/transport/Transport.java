@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,7 @@ public final class Transport implements Links, AutoCloseable {
     private volatile @Nullable Identity serverIdentity;
 
     private volatile Runnable credentialListener = () -> {};
+    private volatile BiConsumer<String, ConnectionFailure> rejectionListener = (address, failure) -> {};
     private volatile boolean closed;
 
     /** Checks a link again after this peer's identity has changed. */
@@ -191,6 +194,11 @@ public final class Transport implements Links, AutoCloseable {
         credentialListener = listener;
     }
 
+    /** The listener gets, on the loop, the remote address of each accepted connection whose TLS handshake fails. */
+    public void whenHandshakeFails(BiConsumer<String, ConnectionFailure> listener) {
+        rejectionListener = listener;
+    }
+
     private void onIdentityChanged() {
         credentialListener.run();
         links.forEach((link, validity) -> {
@@ -290,8 +298,8 @@ public final class Transport implements Links, AutoCloseable {
             } catch (IOException | RuntimeException failed) { // the dialer retries only when it hears of the failure
                 CONNECT_TIMEOUT_MS.observe(
                         failed instanceof SocketTimeoutException || failed instanceof HttpTimeoutException);
-                String cause = failed instanceof IbidException ? failed.getMessage() : NetworkErrors.describe(failed);
-                onLoop(() -> dialler.failed(String.valueOf(cause)));
+                ConnectionFailure failure = NetworkErrors.classify(failed);
+                onLoop(() -> dialler.failed(failure));
             }
         });
     }
@@ -314,7 +322,7 @@ public final class Transport implements Links, AutoCloseable {
         }
         Identity identity = identityFor(remote.getAddress());
         if (!tls.hasSharedKey() && !identity.allowsPlainTcp(remote.getAddress()) && !identity.isValid()) {
-            throw new IOException(identity.defect());
+            throw new ConnectionException(ConnectionFailure.Kind.NO_CREDENTIAL, String.valueOf(identity.defect()));
         }
         Socket socket = new Socket();
         try {
@@ -434,7 +442,11 @@ public final class Transport implements Links, AutoCloseable {
                 establish(socket, false, false, identityFor(socket.getInetAddress()), acceptor::accepted);
                 return true;
             } catch (IOException failed) {
-                reject(socket, NetworkErrors.describe(failed));
+                ConnectionFailure failure = NetworkErrors.classify(failed);
+                String from = PeerAddress.of((InetSocketAddress) socket.getRemoteSocketAddress())
+                        .toString();
+                onLoop(() -> rejectionListener.accept(from, failure));
+                reject(socket, failure.text());
                 return false;
             }
         }

@@ -278,6 +278,11 @@ final class WireLink implements Link {
         } catch (FrameException garbage) {
             end = String.valueOf(garbage.getMessage());
             warnOfInvalidFrame(end);
+            onLoop(() -> {
+                if (handler != null) {
+                    handler.failing(garbage.failure());
+                }
+            });
         } catch (IOException failed) {
             end = NetworkErrors.describe(failed);
         } catch (InterruptedException stopped) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.error.IbidException;
@@ -58,8 +59,8 @@ class SharedKeyTest {
         }
 
         @Override
-        public void failed(String reason) {
-            ends.add(reason);
+        public void failed(ConnectionFailure failure) {
+            ends.add(failure.text());
         }
 
         @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.error.ErrorCode;
@@ -55,8 +56,8 @@ class TransportTest {
         }
 
         @Override
-        public void failed(String reason) {
-            ends.add(reason);
+        public void failed(ConnectionFailure failure) {
+            ends.add(failure.text());
         }
 
         @Override

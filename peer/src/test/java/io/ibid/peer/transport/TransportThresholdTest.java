@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
@@ -78,8 +79,8 @@ class TransportThresholdTest {
         }
 
         @Override
-        public void failed(String reason) {
-            reasons.add(reason);
+        public void failed(ConnectionFailure failure) {
+            reasons.add(failure.text());
         }
 
         @Override

@@ -5,6 +5,9 @@ import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
 import io.helidon.http.Headers;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -125,10 +128,12 @@ public final class DeviceCredentials {
                         ErrorCode.AUTHENTICATION_FAILED,
                         "the login is missing, or belongs to another device or database");
             }
-            String refusal =
-                    token.development() != null && developmentRefusal != null ? developmentRefusal : whyEnded(token);
-            if (refusal != null) {
-                throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, refusal);
+            if (token.development() != null && developmentRefusal != null) {
+                throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRefusal);
+            }
+            ConnectionFailure ended = whyEnded(token);
+            if (ended != null) {
+                throw new CredentialRejectedException(ended.kind(), ended.text());
             }
             return token.grant();
         };
@@ -140,24 +145,29 @@ public final class DeviceCredentials {
         if (token == null) {
             return null;
         }
-        String refusal = DevelopmentLogins.ANY_TOKEN.equals(token.development())
-                ? "a development login opens the HTTP API only if the server has a --dev-token; use an API key"
-                : whyEnded(token);
-        if (refusal != null) {
-            throw Failure.unauthorized(refusal).refusal();
+        if (DevelopmentLogins.ANY_TOKEN.equals(token.development())) {
+            throw Failure.unauthorized(
+                            "a development login opens the HTTP API only if the server has a --dev-token; use an API key")
+                    .refusal();
+        }
+        ConnectionFailure ended = whyEnded(token);
+        if (ended != null) {
+            throw Failure.unauthorized(ended.text()).refusal();
         }
         Grant grant = token.grant();
         return new Principal("user:" + grant.userId(), Role.WRITE, grant.permissions(), () -> whyEnded(token) == null);
     }
 
-    private @Nullable String whyEnded(Token token) {
+    private @Nullable ConnectionFailure whyEnded(Token token) {
         if (LOGIN_LIFE_MS.observe(token.grant().isExpiredAt(clock.millis()))) {
-            return "the login has expired";
+            return new ConnectionFailure(Kind.LOGIN_EXPIRED, "the login has expired");
         }
         if (token.development() != null && !token.development().equals(developmentFingerprint)) {
-            return "the development login is from before a change of the server's configuration or version; log in again";
+            return new ConnectionFailure(
+                    Kind.LOGIN_REVOKED,
+                    "the development login is from before a change of the server's configuration or version; log in again");
         }
-        return isRevoked(token.grant()) ? "the login was revoked" : null;
+        return isRevoked(token.grant()) ? new ConnectionFailure(Kind.LOGIN_REVOKED, "the login was revoked") : null;
     }
 
     private boolean isRevoked(Grant grant) {

@@ -4,11 +4,13 @@ import static io.ibid.core.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.Rejections;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
@@ -56,10 +58,12 @@ public final class Login {
 
     public void login(Exchange exchange) throws InterruptedException {
         String client = exchange.clientAddress().getHostAddress();
+        HostedDatabase database = exchange.database();
+        PeerKey device = null;
         try {
             Value.Struct body = body(exchange);
-            HostedDatabase database = database(exchange, body);
-            PeerKey device = peerKey(body);
+            device = peerKey(body);
+            database = database(exchange, body);
             client = device + " at " + client;
             challenges.redeem(text(body, "challenge"), text(body, "signature"), device);
             Value.Struct response = credentials
@@ -75,10 +79,17 @@ public final class Login {
             if (rejections.isNew(client, e.logMessage())) {
                 log.warn("login of {} refused: {}", client, e.logMessage());
             }
+            if (device != null) {
+                database.open().sync().reportRejectedLogin(exchange.clientAddress(), device, e.failure());
+            }
             if (e.status().equals(Status.SERVICE_UNAVAILABLE_503)) {
                 exchange.response().header(HeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
             }
-            sendError(exchange, e.status().code(), String.valueOf(e.getMessage()), e.clientInfo());
+            Value.Struct.Builder error = error(String.valueOf(e.getMessage()));
+            if (e.failure().kind() == ConnectionFailure.Kind.OTHER_DATABASE) {
+                error.put("code", Value.of(Logins.UNKNOWN_DATABASE));
+            }
+            sendError(exchange, e.status().code(), error.build(), e.clientInfo());
         }
     }
 
@@ -111,12 +122,14 @@ public final class Login {
         String addressed = exchange.database().id();
         if (exchange.namesDatabase() && !id.equals(addressed)) {
             String reason = "the URL names the database \"" + addressed + "\", but the login is for " + quote(id);
-            throw new LoginException(Status.NOT_FOUND_404, reason, Value.NULL);
+            throw LoginException.unknownDatabase(Status.NOT_FOUND_404, reason);
         }
         HostedDatabase database = databases.find(id);
         if (database == null || !database.id().equals(id)) {
-            throw LoginException.rejected("this server has no database " + quote(id) + "; it serves \"" + addressed
-                    + "\" (set with --database)");
+            throw LoginException.unknownDatabase(
+                    Status.UNAUTHORIZED_401,
+                    "this server has no database " + quote(id) + "; it serves \"" + addressed
+                            + "\" (set with --database)");
         }
         return database;
     }
@@ -143,13 +156,14 @@ public final class Login {
 
     /** Sends a failure in the body that devices expect. */
     public static void sendError(Exchange exchange, Failure failure) {
-        sendError(exchange, failure.status(), failure.description(), Value.NULL);
+        sendError(exchange, failure.status(), error(failure.description()).build(), Value.NULL);
     }
 
-    private static void sendError(Exchange exchange, int status, String description, Value clientInfo) {
-        Value.Struct error = Value.Struct.builder(1)
-                .put("description", Value.of(description))
-                .build();
+    private static Value.Struct.Builder error(String description) {
+        return Value.Struct.builder().put("description", Value.of(description));
+    }
+
+    private static void sendError(Exchange exchange, int status, Value.Struct error, Value clientInfo) {
         send(
                 exchange,
                 status,

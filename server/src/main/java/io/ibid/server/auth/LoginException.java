@@ -1,6 +1,8 @@
 package io.ibid.server.auth;
 
 import io.helidon.http.Status;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.value.Value;
 
 /** A failed login. The message goes to the device, so it never contains a secret or a provider's address. */
@@ -10,16 +12,23 @@ final class LoginException extends Exception {
     private final transient Status status;
     private final String logMessage;
     private final transient Value clientInfo;
+    private final Kind kind;
 
     LoginException(Status status, String message, Value clientInfo) {
-        this(status, message, message, clientInfo);
+        this(
+                status,
+                message,
+                message,
+                clientInfo,
+                status.equals(Status.UNAUTHORIZED_401) ? Kind.LOGIN_REJECTED : Kind.OTHER);
     }
 
-    private LoginException(Status status, String message, String logMessage, Value clientInfo) {
+    private LoginException(Status status, String message, String logMessage, Value clientInfo, Kind kind) {
         super(message, null, false, false);
         this.logMessage = logMessage;
         this.status = status;
         this.clientInfo = clientInfo;
+        this.kind = kind;
     }
 
     /** The same token would be rejected again. */
@@ -31,7 +40,16 @@ final class LoginException extends Exception {
     static LoginException unknownProvider(String name, String known) {
         String start = "unknown authentication provider";
         String end = "; this server has " + known;
-        return new LoginException(Status.UNAUTHORIZED_401, start + " \"" + name + "\"" + end, start + end, Value.NULL);
+        return new LoginException(
+                Status.UNAUTHORIZED_401,
+                start + " \"" + name + "\"" + end,
+                start + end,
+                Value.NULL,
+                Kind.LOGIN_REJECTED);
+    }
+
+    static LoginException unknownDatabase(Status status, String reason) {
+        return new LoginException(status, reason, reason, Value.NULL, Kind.OTHER_DATABASE);
     }
 
     /** Nothing was decided about the token, so the device should retry. */
@@ -41,6 +59,11 @@ final class LoginException extends Exception {
 
     String logMessage() {
         return logMessage;
+    }
+
+    /** For the server's diagnosis, which may show no more than its log. */
+    ConnectionFailure failure() {
+        return new ConnectionFailure(kind, logMessage);
     }
 
     Status status() {

@@ -6,6 +6,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
@@ -208,7 +209,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
     }
 
     @Override
-    public void failed(String reason) {
+    public void failed(ConnectionFailure failure) {
         isCut = true;
     }
 

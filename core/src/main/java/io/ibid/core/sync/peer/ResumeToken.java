@@ -40,6 +40,9 @@ public record ResumeToken(
         SortedMap<QueryKey, ParkedPosition> parked,
         long comparedMs,
         @Nullable Partial partial) {
+    /** The tag of a collection that a sync scope withholds. Greater tags stand for read rules. */
+    public static final long TAG_OUT_OF_SCOPE = 1;
+
     /**
      * A backfill of which a part is already applied.
      *

@@ -18,6 +18,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +185,14 @@ public final class Receiver {
     private List<Long> completeQueries() {
         ResumeToken token = tokens.current();
         return token == null || token.commit() == 0 ? List.of() : queries.idsOf(token.complete());
+    }
+
+    /** The collections that the remote peer's sync scopes withhold from this peer, as far as it has said. */
+    public List<String> withheldCollections() {
+        return tokens.tags().entrySet().stream()
+                .filter(tag -> tag.getValue() == ResumeToken.TAG_OUT_OF_SCOPE)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     // ---- messages of the sender

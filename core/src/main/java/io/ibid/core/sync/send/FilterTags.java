@@ -26,9 +26,6 @@ final class FilterTags {
     /** The tag of a collection that a map of tags does not name. */
     private static final long UNRESTRICTED = 0;
 
-    /** The tag of a collection that a sync scope withholds. Greater tags stand for read rules. */
-    private static final long OUT_OF_SCOPE = 1;
-
     private final Access access;
     private final RemotePeer remote;
 
@@ -119,7 +116,7 @@ final class FilterTags {
         SortedMap<String, Long> tags = new TreeMap<>(readRules);
         for (String collection : access.scopes().byCollection().keySet()) {
             if (!access.isInScope(remote, collection)) {
-                tags.put(collection, OUT_OF_SCOPE);
+                tags.put(collection, ResumeToken.TAG_OUT_OF_SCOPE);
             }
         }
         return tags.isEmpty() ? Message.NO_TAGS : tags;
@@ -138,7 +135,7 @@ final class FilterTags {
 
     private static SortedSet<String> outOfScope(SortedMap<String, Long> tags) {
         SortedSet<String> collections = new TreeSet<>(tags.keySet());
-        collections.removeIf(collection -> tag(tags, collection) != OUT_OF_SCOPE);
+        collections.removeIf(collection -> tag(tags, collection) != ResumeToken.TAG_OUT_OF_SCOPE);
         return collections;
     }
 }

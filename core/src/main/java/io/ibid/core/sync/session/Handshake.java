@@ -2,6 +2,8 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -16,6 +18,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Builds our HELLO and validates the remote peer's. Whether a valid peer is admitted is for {@link SessionHost#onHello} to decide. Loop only. */
@@ -31,6 +34,9 @@ final class Handshake {
     private final Link link;
     private final byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
     private final long hlc;
+
+    /** The wall time in the remote peer's HELLO minus our monotonic time at its arrival; null before. */
+    private @Nullable Long remoteClockOffsetMs;
 
     Handshake(SyncHost host, Link link) {
         this.host = host;
@@ -84,6 +90,8 @@ final class Handshake {
      * @throws ProtocolException if its database, frame limit or credential is unacceptable
      */
     RemotePeer validate(Message.Hello hello) {
+        remoteClockOffsetMs =
+                HybridClock.milliseconds(hello.hlc()) - host.env().clock().monotonicMs();
         if (!hello.databaseId().equals(host.config().databaseId())) {
             throw new ProtocolException(
                     FaultCode.DATABASE,
@@ -108,6 +116,8 @@ final class Handshake {
     private Grant authenticate(Message.Hello hello) {
         try {
             return Grant.decode(link.authenticate(hello.peerKey(), hello.isServer(), hello.credential()));
+        } catch (CredentialRejectedException rejected) {
+            throw new ProtocolException(FaultCode.AUTH, rejected.failure());
         } catch (IbidException rejected) {
             throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
         }
@@ -117,11 +127,16 @@ final class Handshake {
         return link.isDialler() ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce);
     }
 
+    /** How far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */
+    long remoteClockAheadMs() {
+        Clock clock = host.env().clock();
+        return remoteClockOffsetMs == null ? 0 : remoteClockOffsetMs + clock.monotonicMs() - clock.wallMs();
+    }
+
     /** Records the remote peer's clock, and warns of a large skew: writes of the peer that is ahead win over later writes of the other. */
     void compareClocks(Message.Hello hello, RemotePeer remote) {
-        long remoteMs = HybridClock.milliseconds(hello.hlc());
-        host.progress(remote).observeClock(remoteMs);
-        long aheadMs = remoteMs - host.env().clock().wallMs();
+        host.progress(remote).observeClock(HybridClock.milliseconds(hello.hlc()));
+        long aheadMs = remoteClockAheadMs();
         if (StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs))) {
             String skew = "the remote peer's clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
                     + (aheadMs > 0 ? "ahead of" : "behind") + " the local clock; correct the clock that is wrong";

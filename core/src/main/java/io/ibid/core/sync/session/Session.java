@@ -1,6 +1,8 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -21,6 +23,7 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import java.time.Instant;
 import java.util.List;
@@ -80,6 +83,9 @@ public final class Session implements Link.Handler, SessionContext {
     /** The ERROR that ended the session, sent or received. */
     private Message.@Nullable Fault fault;
 
+    /** Why the session has ended, unless that was routine or the link just closed. */
+    private @Nullable ConnectionFailure failure;
+
     private Timers.@Nullable Timer tickTimer;
 
     /** Starts the handshake by sending HELLO. */
@@ -111,6 +117,7 @@ public final class Session implements Link.Handler, SessionContext {
             body.run();
             flush();
         } catch (ProtocolException e) {
+            failing(e.failure());
             fail(e.fault(), String.valueOf(e.getMessage()));
             if (e.fault().isViolation()) {
                 owner.onViolation(this, String.valueOf(e.getMessage()));
@@ -125,8 +132,10 @@ public final class Session implements Link.Handler, SessionContext {
         if (remainingGrantMs() <= 0) {
             throw new ProtocolException(
                     FaultCode.AUTH,
-                    "the login expired at " + Instant.ofEpochMilli(grantExpiresAtMs())
-                            + "; log in again, or correct the clock that is wrong");
+                    new ConnectionFailure(
+                            Kind.LOGIN_EXPIRED,
+                            "the login expired at " + Instant.ofEpochMilli(grantExpiresAtMs())
+                                    + "; log in again, or correct the clock that is wrong"));
         }
     }
 
@@ -280,7 +289,7 @@ public final class Session implements Link.Handler, SessionContext {
         if (code == FaultCode.AUTH) {
             link.credentialRefused();
         }
-        owner.onError(this, code, received.text(), true);
+        reportError(code, received.text(), true);
         disconnect("the remote peer ended the session: " + code.label() + ": " + received.text());
     }
 
@@ -344,7 +353,10 @@ public final class Session implements Link.Handler, SessionContext {
             out.resetDictionaries();
         }
         switch (verdict) {
-            case Keepalive.HandshakeTimeout(String cause) -> fail(FaultCode.BUSY, cause);
+            case Keepalive.HandshakeTimeout(String cause) -> {
+                failing(new ConnectionFailure(remote == null ? Kind.NO_RESPONSE : Kind.OTHER, cause));
+                fail(FaultCode.BUSY, cause);
+            }
             case Keepalive.Dead(String cause) -> {
                 owner.onLinkBroken(this, cause);
                 disconnect(cause);
@@ -379,11 +391,29 @@ public final class Session implements Link.Handler, SessionContext {
         if (isEnded()) {
             return;
         }
-        owner.onError(this, code, text, false);
+        reportError(code, text, false);
         fault = new Message.Fault(code, text, retryAfterMs);
         out.add(fault);
         flush();
         disconnect(code.label() + ": " + text);
+    }
+
+    private void reportError(FaultCode code, String text, boolean isFromRemote) {
+        if (!code.isRoutine()) {
+            failing(new ConnectionFailure(code.failureKind(), text));
+        }
+        owner.onError(this, code, text, isFromRemote);
+    }
+
+    /** A wrong clock makes valid certificates look expired or not yet valid, so it takes the blame for those rejections. */
+    @Override
+    public void failing(ConnectionFailure cause) {
+        if (failure == null && !isEnded()) {
+            boolean mayBeClock = cause.kind() == Kind.LOGIN_EXPIRED || cause.kind() == Kind.LOGIN_REJECTED;
+            failure = mayBeClock && StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(remoteClockAheadMs()))
+                    ? new ConnectionFailure(Kind.WRONG_CLOCK, cause.text())
+                    : cause;
+        }
     }
 
     /** Ends the session and closes the link, without sending an ERROR. */
@@ -491,6 +521,16 @@ public final class Session implements Link.Handler, SessionContext {
     /** The code of the ERROR that either side has sent; null if there was none. */
     public @Nullable FaultCode error() {
         return fault == null ? null : fault.code();
+    }
+
+    /** Why the session has ended; null if it runs, if its end was routine, or if the link just closed. */
+    public @Nullable ConnectionFailure failure() {
+        return failure;
+    }
+
+    /** How far the remote peer's clock is ahead of ours; 0 before its HELLO. */
+    public long remoteClockAheadMs() {
+        return handshake.remoteClockAheadMs();
     }
 
     /** The least delay before reconnecting that the ERROR implies; 0 for none. */

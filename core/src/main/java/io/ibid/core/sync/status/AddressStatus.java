@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -12,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peer the remote peer that last answered there; null when none has
  * @param isConnected whether a session runs over this address
- * @param lastError why the last attempt to connect failed; empty after a success
+ * @param failure why the last attempt to connect failed; null after a success, and before the first attempt has ended
  */
-public record AddressStatus(String address, @Nullable PeerKey peer, boolean isConnected, String lastError) {
+public record AddressStatus(
+        String address,
+        @Nullable PeerKey peer,
+        boolean isConnected,
+        @Nullable ConnectionFailure failure) {
 
     /**
      * Adds the addresses to the rows of the remote peers. An address shares the row of the peer that answered there. It gets a row of its own
@@ -45,8 +50,8 @@ public record AddressStatus(String address, @Nullable PeerKey peer, boolean isCo
         for (int i = 0; i < peerRow.size(); i++) {
             row.put(peerRow.name(i), peerRow.value(i));
         }
-        if (!lastError.isEmpty()) {
-            row.put("last_error", Value.of(lastError));
+        if (failure != null) {
+            row.put("last_error", Value.of(failure.text()));
         }
         return row.put("address", Value.of(address)).build();
     }
@@ -59,7 +64,7 @@ public record AddressStatus(String address, @Nullable PeerKey peer, boolean isCo
                 .put("last_commit_acked", Value.of(0))
                 .put("sent", Value.of(0))
                 .put("received", Value.of(0))
-                .put("last_error", lastError.isEmpty() ? Value.NULL : Value.of(lastError))
+                .put("last_error", failure == null ? Value.NULL : Value.of(failure.text()))
                 .put("address", Value.of(address))
                 .build();
     }

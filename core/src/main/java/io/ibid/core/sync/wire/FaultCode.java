@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.env.ConnectionFailure.Kind;
 import java.util.Locale;
 
 /** Why an ERROR ends a session. The code on the wire is the ordinal plus 1. */
@@ -62,6 +63,25 @@ public enum FaultCode {
         return switch (this) {
             case PROTOCOL, LIMIT, CREDIT, NEED -> true;
             case VERSION, DATABASE, SELF, DUPLICATE, COPY, AUTH, DENIED, CAPACITY, BUSY, STOPPING -> false;
+        };
+    }
+
+    /** Whether healthy peers end sessions with this error. */
+    public boolean isRoutine() {
+        return this == DUPLICATE || this == STOPPING;
+    }
+
+    /** What the code alone says about the cause. */
+    public Kind failureKind() {
+        return switch (this) {
+            case PROTOCOL, VERSION, LIMIT, CREDIT, NEED -> Kind.INCOMPATIBLE;
+            case DATABASE -> Kind.OTHER_DATABASE;
+            case SELF -> Kind.SELF;
+            case COPY -> Kind.COPY;
+            case AUTH -> Kind.LOGIN_REJECTED;
+            case DENIED -> Kind.DENIED;
+            case CAPACITY -> Kind.AT_CAPACITY;
+            case DUPLICATE, BUSY, STOPPING -> Kind.OTHER;
         };
     }
 

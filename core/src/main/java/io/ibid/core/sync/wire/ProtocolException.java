@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
@@ -8,6 +9,7 @@ public final class ProtocolException extends IbidException {
     private static final long serialVersionUID = 1L;
 
     private final FaultCode fault;
+    private final ConnectionFailure.Kind kind;
 
     public ProtocolException(String message) {
         this(FaultCode.PROTOCOL, message);
@@ -15,8 +17,18 @@ public final class ProtocolException extends IbidException {
 
     /** @param fault the code of the ERROR */
     public ProtocolException(FaultCode fault, String message) {
-        super(ErrorCode.SYNC_PROTOCOL, message);
+        this(fault, new ConnectionFailure(fault.failureKind(), message));
+    }
+
+    /** For a failure whose kind is more specific than the code of its ERROR. */
+    public ProtocolException(FaultCode fault, ConnectionFailure failure) {
+        super(ErrorCode.SYNC_PROTOCOL, failure.text());
         this.fault = fault;
+        this.kind = failure.kind();
+    }
+
+    public ConnectionFailure failure() {
+        return new ConnectionFailure(kind, String.valueOf(getMessage()));
     }
 
     public FaultCode fault() {

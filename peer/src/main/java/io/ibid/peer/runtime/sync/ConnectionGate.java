@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
@@ -50,8 +51,8 @@ public final class ConnectionGate implements Links {
             }
 
             @Override
-            public void failed(String reason) {
-                dialler.failed(reason);
+            public void failed(ConnectionFailure failure) {
+                dialler.failed(failure);
             }
         });
     }
@@ -145,6 +146,7 @@ public final class ConnectionGate implements Links {
                 frames.forEach(session::received);
             } else {
                 log.info("Rejected the connection with {} ({}): {}", peerKey, link.remoteAddress(), why);
+                session.failing(new ConnectionFailure(ConnectionFailure.Kind.DENIED, why));
                 link.close(why);
             }
             frames.clear();
@@ -153,6 +155,11 @@ public final class ConnectionGate implements Links {
         @Override
         public void drained() {
             session.drained();
+        }
+
+        @Override
+        public void failing(ConnectionFailure failure) {
+            session.failing(failure);
         }
 
         @Override

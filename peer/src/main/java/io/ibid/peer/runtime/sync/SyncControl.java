@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
@@ -20,6 +21,7 @@ import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.TrustedCertificates;
 import io.ibid.peer.transport.Wire;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -83,6 +85,7 @@ public final class SyncControl {
                 .findFirst()
                 .orElseThrow();
         transport.whenCredentialChanges(this::publishCredential);
+        transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }
 
     /** Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order. */
@@ -138,6 +141,12 @@ public final class SyncControl {
     /** The rows of {@code system:sync_peers}: what is known of every remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
         return remotePeers.rows();
+    }
+
+    /** Records that this server has rejected a device's login, for {@code system:sync_diagnosis}. */
+    public void reportRejectedLogin(InetAddress client, PeerKey device, ConnectionFailure failure) {
+        String address = new PeerAddress(client.getHostAddress(), 0).toString();
+        loop.execute(() -> database.sync().reportRejection(address, device, failure));
     }
 
     /** The logins at servers that are dialled by URL. */

@@ -1,0 +1,58 @@
+package io.ibid.core.sync;
+
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.sync.status.Rejection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last failure of each remote peer that has tried to connect to this one. A rejected peer keeps retrying, so a failure that does not
+ * recur is forgotten. Loop only.
+ */
+final class RecentRejections {
+    private record Entry(Rejection rejection, long atMs) {}
+
+    private final Clock clock;
+
+    /** By the peer's key, or by its host if the key is unknown; oldest first. */
+    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+
+    RecentRejections(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** @param address ends with a colon and the port */
+    void add(String address, @Nullable PeerKey peer, ConnectionFailure failure) {
+        Rejection rejection = new Rejection(host(address), peer, failure.shortened());
+        entries.putLast(peer == null ? rejection.host() : peer.toString(), new Entry(rejection, clock.monotonicMs()));
+        if (REJECTIONS.isExceededBy(entries.size())) {
+            entries.pollFirstEntry();
+        }
+    }
+
+    /** Forgets the failures of a peer that was admitted, and those of its host that identified nobody. */
+    void onAdmitted(String address, PeerKey peer) {
+        entries.remove(peer.toString());
+        entries.remove(host(address));
+    }
+
+    List<Rejection> list() {
+        long nowMs = clock.monotonicMs();
+        entries.values().removeIf(entry -> REJECTION_REPORTED_MS.isExceededBy(nowMs - entry.atMs()));
+        return entries.values().stream().map(Entry::rejection).toList();
+    }
+
+    /** A WebSocket's address begins with {@code ws} and a blank. */
+    private static String host(String address) {
+        int port = address.lastIndexOf(':');
+        String host = port < 0 ? address : address.substring(0, port);
+        return host.substring(host.indexOf(' ') + 1);
+    }
+}
