@@ -38,6 +38,7 @@
 
     <archunit>1.5.0</archunit>
     <assertj>3.27.7</assertj>
+    <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
     <mock-oauth2>6.0.2</mock-oauth2>
     <networknt>2.0.8</networknt>
@@ -68,6 +69,7 @@
     <picocli>4.7.7</picocli>
     <re2j>1.8</re2j>
     <rocksdb>11.8.1</rocksdb>
+    <selenium>4.53.0</selenium>
     <slf4j>2.0.17</slf4j>
     <spotbugs>4.9.8</spotbugs>
     <sqlite>3.51.1.0</sqlite>
@@ -139,6 +141,12 @@
       </dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${bytebuddy}</version></dependency>
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy-agent</artifactId><version>${bytebuddy}</version></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium}</version></dependency>
+      <dependency>
+        <groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>${axe}</version>
+        <!-- The tests use only the script axe.min.js in this jar. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit}</version></dependency>
     </dependencies>
   </dependencyManagement>

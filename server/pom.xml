@@ -31,7 +31,76 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- Of the console's libraries, the jar gets only the files that the browser loads. -->
+      <resource>
+        <directory>${project.build.directory}/webjars/META-INF/resources/webjars</directory>
+        <targetPath>io/ibid/server/console/lib</targetPath>
+        <includes>
+          <include>preact/*/dist/preact.module.js</include>
+          <include>preact/*/hooks/dist/hooks.module.js</include>
+          <include>codemirror__*/*/dist/index.js</include>
+          <include>lezer__*/*/dist/index.js</include>
+          <include>marijn__find-cluster-break/*/src/index.js</include>
+          <include>crelt/*/index.js</include>
+          <include>style-mod/*/src/style-mod.js</include>
+          <include>w3c-keyname/*/index.js</include>
+          <include>d3-*/*/src/**/*.js</include>
+          <include>uplot/*/dist/uPlot.esm.js</include>
+          <include>uplot/*/dist/uPlot.min.css</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>${project.build.directory}/webjars/META-INF/resources/_static</directory>
+        <targetPath>io/ibid/server/console/lib</targetPath>
+        <includes><include>htm/*/dist/htm.module.js</include></includes>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The import map in console/index.html repeats these versions, and ConsoleFilesTest fails when they differ. -->
+            <id>console-libraries</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/webjars</outputDirectory>
+              <includes>**/*.js,**/*.css</includes>
+              <artifactItems>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></artifactItem>
+                <artifactItem><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__autocomplete</artifactId><version>6.20.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId><version>6.10.4</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__language</artifactId><version>6.12.4</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__lint</artifactId><version>6.9.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__state</artifactId><version>6.7.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__view</artifactId><version>6.43.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__common</artifactId><version>1.5.2</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__highlight</artifactId><version>1.2.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>marijn__find-cluster-break</artifactId><version>1.0.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>crelt</artifactId><version>1.0.7</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-color</artifactId><version>3.1.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-dispatch</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-drag</artifactId><version>3.0.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-ease</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-force</artifactId><version>3.0.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-interpolate</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-quadtree</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-selection</artifactId><version>3.0.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-timer</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-transition</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>d3-zoom</artifactId><version>3.0.0</version></artifactItem>
+                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

@@ -33,6 +33,8 @@ import io.ibid.server.auth.Authentication;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.auth.IdentityProviders;
 import io.ibid.server.auth.Login;
+import io.ibid.server.auth.WhoAmI;
+import io.ibid.server.console.ConsoleFiles;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.filter.TrafficPolicy;
@@ -96,6 +98,7 @@ final class Features {
         PerDatabase<ApiKeys> keys = databases.attach(database -> new ApiKeys(database.open(), options.clock()));
         verifiers.add((database, credential) -> keys.of(database).verify(credential));
         KeysHandler handler = new KeysHandler(keys, audit, options.clock());
+        routes.add(Route.database(GET, "/api/v5/whoami", Role.READ, WhoAmI::send));
         routes.add(Route.database(GET, "/api/v5/keys", Role.ADMIN, handler::list));
         routes.add(Route.database(POST, "/api/v5/keys", Role.ADMIN, handler::create));
         routes.add(Route.database(DELETE, "/api/v5/keys/{name}", Role.ADMIN, handler::revoke));
@@ -187,6 +190,9 @@ final class Features {
         filters.add(new FailureAudit(audit));
         filters.add(new Authentication(verifiers));
         filters.addAll(traffic.afterAuthentication());
+        if (options.servesConsole()) {
+            filters.add(new ConsoleFiles(databases));
+        }
         Path staticContent = options.staticContent();
         if (staticContent != null) {
             filters.add(new StaticFiles(staticContent));

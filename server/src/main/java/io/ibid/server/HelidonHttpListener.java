@@ -20,6 +20,7 @@ public final class HelidonHttpListener implements HttpListener {
                                         ? new TlsChoice.LoopbackOnly()
                                         : new TlsChoice.FromFiles(tls.certificate(), tls.key()))
                         .staticContent(options.staticContent())
+                        .servesConsole(false)
                         .operatorKey(options.apiKey())
                         .acceptsDevices(options.takesPeers())
                         .developmentToken(options.developmentToken()));

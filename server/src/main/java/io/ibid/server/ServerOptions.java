@@ -18,6 +18,7 @@ public final class ServerOptions {
     private TrafficPolicy traffic = TrafficPolicy.DEFAULT;
     private Limits limits = Limits.DEFAULT;
     private @Nullable Path staticContent;
+    private boolean servesConsole = true;
     private boolean acceptsDevices = true;
     private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
@@ -81,6 +82,16 @@ public final class ServerOptions {
 
     public ServerOptions staticContent(@Nullable Path folder) {
         staticContent = folder;
+        return this;
+    }
+
+    /** Whether the browser console is served at {@code /}. */
+    public boolean servesConsole() {
+        return servesConsole;
+    }
+
+    public ServerOptions servesConsole(boolean serves) {
+        servesConsole = serves;
         return this;
     }
 

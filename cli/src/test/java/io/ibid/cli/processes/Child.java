@@ -3,6 +3,7 @@ package io.ibid.cli.processes;
 import io.ibid.cli.Launched;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** {@code ibid} in a process of its own. */
-final class Child implements AutoCloseable {
-    static final String API_KEY = "key-of-the-process-tests";
+public final class Child implements AutoCloseable {
+    public static final String API_KEY = "key-of-the-process-tests";
 
     /** Ended with this JVM, however a run is broken off. */
     private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
@@ -53,7 +54,7 @@ final class Child implements AutoCloseable {
      *
      * @param folder for its stderr, in a file of its own for each start
      */
-    static Child start(String name, Path folder, String... arguments) throws IOException {
+    public static Child start(String name, Path folder, String... arguments) throws IOException {
         return start(name, folder, Map.of(), command -> {}, arguments);
     }
 
@@ -146,8 +147,13 @@ final class Child implements AutoCloseable {
         return http;
     }
 
+    /** The root of its HTTP port, with a slash at the end. */
+    public URI url() {
+        return http.uri("/");
+    }
+
     /** Where it listens for peers. */
-    String peerAddress() {
+    public String peerAddress() {
         return peerAddress;
     }
 
@@ -160,7 +166,7 @@ final class Child implements AutoCloseable {
     }
 
     /** Everything it has written to stderr. */
-    String log() throws IOException {
+    public String log() throws IOException {
         return Files.readString(log);
     }
 
@@ -196,7 +202,7 @@ final class Child implements AutoCloseable {
     }
 
     /** {@code kill -9}. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 

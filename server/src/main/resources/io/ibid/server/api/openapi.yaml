@@ -427,6 +427,16 @@ paths:
 
   # ---- keys
 
+  /api/v5/whoami:
+    get:
+      operationId: whoAmI
+      tags: [keys]
+      summary: Describe the credential and the database of this request
+      x-role: read
+      responses:
+        '200': {description: The credential is valid., content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
+        <<: *errors
+
   /api/v5/keys:
     post:
       operationId: createKey
@@ -877,6 +887,18 @@ components:
         warnings: *warnings
         totalWarningsCount: *int64
         elapsedMilliseconds: *int64
+    Identity:
+      type: object
+      required: [name, role, isRestricted, database, isDatabaseInPath, kind, peerKey, version]
+      properties:
+        name: {type: string, description: Of the key or the user.}
+        role: {type: string, enum: [read, write, admin, operator]}
+        isRestricted: {type: boolean, description: Whether permissions exclude any document.}
+        database: {type: string}
+        isDatabaseInPath: {type: boolean, description: Whether the path that reached the server begins with the database's id.}
+        kind: {type: string, enum: [server, peer]}
+        peerKey: {type: string, description: Of this database on this server or peer.}
+        version: {type: string, description: Of Ibid.}
     ProviderList:
       type: object
       required: [providers]

@@ -1,0 +1,29 @@
+package io.ibid.server.auth;
+
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.Release;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
+
+/** {@code GET /api/v5/whoami}: describes the request's credential, and the database that the request addresses. */
+public final class WhoAmI {
+    private WhoAmI() {}
+
+    public static void send(Exchange exchange) {
+        Principal principal = exchange.principal();
+        OpenDatabase database = exchange.database().open();
+        exchange.sendJson(
+                200,
+                Value.Struct.builder(8)
+                        .put("name", Value.of(principal.name()))
+                        .put("role", Value.of(principal.role().text()))
+                        .put("isRestricted", Value.of(principal.isRestricted()))
+                        .put("database", Value.of(database.databaseId()))
+                        .put("isDatabaseInPath", Value.of(exchange.hasDatabaseInPath()))
+                        .put("kind", Value.of(database.options().server() ? "server" : "peer"))
+                        .put("peerKey", Value.of(database.peerKey()))
+                        .put("version", Value.of(Release.VERSION))
+                        .build());
+    }
+}

@@ -1,0 +1,130 @@
+// The console's only way to the server: the public HTTP API. Paths are relative to the page, so they follow a database's prefix and a proxy's.
+import { parse, stringify } from './json.js';
+import { createStore } from './store.js';
+
+/** The key that requests present; null when nobody is signed in. */
+export const apiKey = createStore(null);
+
+/** False from a request that did not reach the server until one that did. */
+export const isConnected = createStore(true);
+
+/** The latest error with which the server rejected the key. That also happens to a valid key whose role is too low. */
+export const keyRejection = createStore(null);
+
+const DISCONNECTED = 'console/disconnected';
+
+export class ApiError extends Error {
+  /**
+   * @param {number} status 0 if there was no response, or if the error ended an event stream
+   * @param {string} code such as `query/invalid`
+   */
+  constructor(status, code, description) {
+    super(description);
+    this.status = status;
+    this.code = code;
+  }
+
+  get isDisconnected() {
+    return this.code === DISCONNECTED;
+  }
+
+  get isForbidden() {
+    return this.status === 401 || this.status === 403;
+  }
+
+  /** Whether the same request may succeed later. */
+  get isTransient() {
+    return this.isDisconnected || this.status === 429 || this.status === 503;
+  }
+}
+
+function disconnected() {
+  isConnected.set(false);
+  return new ApiError(0, DISCONNECTED, 'The server cannot be reached.');
+}
+
+/** Awaits a step of `fetch`, which reports a network failure as a TypeError. */
+async function overNetwork(step) {
+  try {
+    return await step;
+  } catch (error) {
+    throw error instanceof TypeError ? disconnected() : error;
+  }
+}
+
+async function errorOf(response) {
+  const isJson = response.headers.get('Content-Type')?.includes('json');
+  if (!isJson && response.status >= 502) return disconnected(); // a proxy has answered for the server
+  isConnected.set(true);
+  const body = isJson ? parse(await overNetwork(response.text())) : {};
+  const description = body.error?.description ?? body.message ?? `The server responded with status ${response.status}.`;
+  const error = new ApiError(response.status, body.error?.code ?? 'http/error', description);
+  if (error.code === 'authentication/failed-to-authenticate') keyRejection.set(error);
+  return Object.assign(error, { body });
+}
+
+/**
+ * Sends a request and returns the successful `Response`.
+ *
+ * @param {string} path without a leading slash, such as `api/v5/keys`
+ * @param {{method?: string, body?: *, headers?: object, signal?: AbortSignal}} options a Blob or FormData is sent as it is, any other body as JSON
+ * @throws {ApiError}
+ */
+export async function send(path, { body, method = body === undefined ? 'GET' : 'POST', headers, signal } = {}) {
+  const isJson = body !== undefined && !(body instanceof Blob || body instanceof FormData);
+  const response = await overNetwork(
+    fetch(path, {
+      method,
+      signal,
+      cache: 'no-store',
+      body: isJson ? stringify(body) : body,
+      headers: { Authorization: `Bearer ${apiKey.get()}`, ...(isJson && { 'Content-Type': 'application/json' }), ...headers },
+    }),
+  );
+  if (!response.ok) throw await errorOf(response);
+  isConnected.set(true);
+  return response;
+}
+
+/** Like `send`, but returns the body as text. */
+export async function requestText(path, options) {
+  return overNetwork((await send(path, options)).text());
+}
+
+/** Like `send`, but returns the body as a Blob. */
+export async function requestBlob(path, options) {
+  return overNetwork((await send(path, options)).blob());
+}
+
+/** Like `send`, but returns the parsed JSON body. */
+export async function request(path, options) {
+  return parse(await requestText(path, options));
+}
+
+/** Runs a statement, and returns the envelope with `items`, `mutatedDocumentIds`, `warnings` and `transactionId`. */
+export function execute(statement, args = {}, { signal } = {}) {
+  return request('api/v5/store/execute', { body: { statement, args }, signal });
+}
+
+/** Yields the parsed `data` of each server-sent event of a response. */
+export async function* events(response) {
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let unfinished = '';
+  for (;;) {
+    const { done, value } = await overNetwork(reader.read());
+    if (done) return;
+    const lines = value.split('\n');
+    lines[0] = unfinished + lines[0];
+    unfinished = lines.pop();
+    for (const line of lines) {
+      if (line.startsWith('data:')) yield parse(line.slice('data:'.length));
+    }
+  }
+}
+
+/** Offers a Blob to the user as a file. */
+export function saveFile(blob, name) {
+  const url = URL.createObjectURL(new Blob([blob], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href: url, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}

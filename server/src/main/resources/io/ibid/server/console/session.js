@@ -1,0 +1,101 @@
+// Who is signed in. The key is kept in the browser's storage under the page's path, because one origin may serve several databases and servers.
+import { apiKey, keyRejection, request } from './api.js';
+import { navigate } from './router.js';
+import { createStore } from './store.js';
+
+/**
+ * The response of `GET /api/v5/whoami`.
+ *
+ * @typedef {object} Identity
+ * @property {string} name of the key or user
+ * @property {'read'|'write'|'admin'|'operator'} role
+ * @property {boolean} isRestricted whether permissions exclude some documents
+ * @property {string} database
+ * @property {boolean} isDatabaseInPath
+ * @property {'server'|'peer'} kind
+ * @property {string} peerKey
+ * @property {string} version
+ */
+
+/** `{phase: 'checking'}`, `{phase: 'signedOut', error?}`, `{phase: 'unavailable', error}` or `{phase: 'signedIn', identity}`. */
+export const session = createStore({ phase: 'checking' });
+
+const ROLES = ['read', 'write', 'admin', 'operator'];
+const STORAGE_PREFIX = 'ibid.key:';
+const storageName = (url) => STORAGE_PREFIX + url.pathname;
+
+/** @returns {Identity} it does not change while a view is shown */
+export const identity = () => session.get().identity;
+
+/** Whether the key has at least this role. The server decides anyway; this only spares the user controls that would fail. */
+export function can(role) {
+  const { role: own, isRestricted } = identity();
+  const needed = ROLES.indexOf(role);
+  return ROLES.indexOf(own) >= needed && !(isRestricted && needed >= ROLES.indexOf('admin'));
+}
+
+/** @param {Storage} storage `sessionStorage` keeps the key for this tab, `localStorage` for this browser */
+export async function signIn(key, storage) {
+  if (!/^[ -~]+$/.test(key)) throw new Error('An API key has only ASCII letters, digits and punctuation.');
+  apiKey.set(key);
+  const signedIn = await request('api/v5/whoami');
+  storage.setItem(storageName(location), key);
+  session.set({ phase: 'signedIn', identity: signedIn });
+}
+
+/** Forgets the key for the pages at the paths that `isAffected` accepts. */
+function forgetKey(isAffected, error) {
+  for (const storage of [sessionStorage, localStorage]) {
+    for (const [name, key] of Object.entries(storage)) {
+      if (isAffected(name) && key === apiKey.get()) storage.removeItem(name);
+    }
+  }
+  apiKey.set(null);
+  session.set({ phase: 'signedOut', error });
+}
+
+/** Also signs out of the other databases that were opened with this key. */
+export const signOut = () => forgetKey((name) => name.startsWith(STORAGE_PREFIX));
+
+const dropRejectedKey = (error) => forgetKey((name) => name === storageName(location), error);
+
+/** Moves the key of a link `#key=KEY`, or `#key=KEY&view=/data`, from the address into this tab's storage. */
+function takeKeyFromAddress() {
+  const [, key, view = '/'] = /^#key=(.*?)(?:&view=(\/.*))?$/.exec(location.hash) ?? [];
+  if (key === undefined) return;
+  navigate(`#${view}`, { replace: true });
+  sessionStorage.setItem(storageName(location), new URLSearchParams(`key=${key.replaceAll('+', '%2B')}`).get('key'));
+}
+
+/** Signs in with the key of the address, or else with a stored one. */
+export async function restoreSession() {
+  takeKeyFromAddress();
+  const storage = [sessionStorage, localStorage].find((each) => each.getItem(storageName(location)) !== null);
+  session.set({ phase: storage ? 'checking' : 'signedOut' });
+  if (!storage) return;
+  try {
+    await signIn(storage.getItem(storageName(location)), storage);
+  } catch (error) {
+    if (error.isTransient) session.set({ phase: 'unavailable', error });
+    else dropRejectedKey(error);
+  }
+}
+
+/** The console of another database of this server. */
+export const databaseUrl = (id) => new URL(`${identity().isDatabaseInPath ? '..' : '.'}/${id}/`, location.href);
+
+/** Opens the console of another database with the same key. */
+export function openDatabase(id, link = '#/') {
+  const url = databaseUrl(id);
+  sessionStorage.setItem(storageName(url), apiKey.get());
+  location.assign(url + link);
+}
+
+// A key that has expired and a role that is too low get the same status, so a route that every role may call tells them apart.
+let recheck = null;
+keyRejection.subscribe(() => {
+  if (session.get().phase !== 'signedIn') return;
+  recheck ??= request('api/v5/whoami')
+    .catch((error) => error.isForbidden && dropRejectedKey(error))
+    .finally(() => (recheck = null));
+});

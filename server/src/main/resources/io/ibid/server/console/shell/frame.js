@@ -1,0 +1,83 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { isConnected, request } from '../api.js';
+import { useLoad } from '../hooks.js';
+import { html } from '../html.js';
+import { href, navigate, useRoute } from '../router.js';
+import { can, identity, openDatabase, signOut } from '../session.js';
+import { useStore } from '../store.js';
+import { toggleTheme, useTheme } from '../theme.js';
+import { Badge, Button, Confirmations, Icon, Menu, Toasts } from '../ui/index.js';
+import { CurrentView, VIEWS } from './views.js';
+
+export const RECONNECT_MS = 2000;
+
+function DatabaseSwitcher({ view }) {
+  const { database } = identity();
+  const { data, reload } = useLoad((signal) => request('api/v5/databases', { signal }), []);
+  const items = (data?.databases ?? []).map(({ id, error }) => ({
+    label: id,
+    icon: id === database ? 'check' : undefined,
+    disabled: error !== null,
+    onSelect: () => openDatabase(id, href([view])),
+  }));
+  items.push({ label: 'Manage databases', icon: 'database', onSelect: () => navigate(href(['admin', 'databases'])) });
+  return html`
+    <${Menu} kind="ghost" class="database" aria-label="Database ${database}" items=${items} onFocus=${reload}>
+      <span class="truncate">${database}</span><${Icon} name="chevron-down" size=${14} />
+    <//>
+  `;
+}
+
+function TopBar({ view }) {
+  const { database, kind, name, role } = identity();
+  const isDark = useTheme() === 'dark';
+  return html`
+    <header class="top-bar">
+      <a class="brand" href="#/" aria-label="Ibid"><img src="console/logo.svg" alt="" width="22" height="22" /><span class="wide-only">Ibid</span></a>
+      <span class="slash" aria-hidden="true" />
+      ${kind === 'server' && can('operator') ? html`<${DatabaseSwitcher} view=${view} />` : html`<span class="database plain truncate">${database}</span>`}
+      <${Badge}>${kind}<//>
+      <span class="grow" />
+      ${!can('write') && html`<${Badge} tone="warning">Read-only<//>`}
+      <${Button} kind="ghost" icon=${isDark ? 'sun' : 'moon'} label=${isDark ? 'Use the light theme' : 'Use the dark theme'} onClick=${toggleTheme} />
+      <${Menu} kind="ghost" icon="user" align="end" aria-label="Signed in as ${name}" title="Role: ${role}" items=${[{ label: 'Sign out', icon: 'sign-out', onSelect: signOut }]}>
+        <span class="user truncate wide-only">${name}</span>
+      <//>
+    </header>
+  `;
+}
+
+/** Probes the server for as long as it is shown. The first response hides it, and makes the views load again. */
+function DisconnectedBanner() {
+  useLoad((signal) => request('health', { signal }), [], { everyMs: RECONNECT_MS });
+  return html`<div class="banner" role="alert"><${Icon} name="offline" />The server cannot be reached, so what you see may be out of date. Reconnecting…</div>`;
+}
+
+/** The bars around every view. */
+export function Frame() {
+  const route = useRoute();
+  const main = useRef();
+  const title = VIEWS.find(({ id }) => id === route.view)?.title;
+  useEffect(() => {
+    document.title = [title, identity().database, 'Ibid'].filter(Boolean).join(' · ');
+  }, [title]);
+  return html`
+    <div class="frame">
+      <${Button} class="skip" onClick=${() => main.current.focus()}>Skip to the content<//>
+      <${TopBar} view=${route.view} />
+      <nav class="rail" aria-label="Views">
+        ${VIEWS.map(
+          (view) => html`
+            <a href=${href([view.id])} aria-current=${view.id === route.view ? 'page' : undefined}><${Icon} name=${view.icon} size=${18} />${view.title}</a>
+          `,
+        )}
+      </nav>
+      <main ref=${main} tabindex="-1">
+        ${!useStore(isConnected) && html`<${DisconnectedBanner} />`}
+        <${CurrentView} route=${route} />
+      </main>
+      <${Confirmations} />
+      <${Toasts} />
+    </div>
+  `;
+}

@@ -1,0 +1,55 @@
+import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { execute } from '../api.js';
+import { useLoad } from '../hooks.js';
+import { html, loadStyle } from '../html.js';
+import { href, navigate } from '../router.js';
+import { Button, Empty, Failed, Loaded, Loading } from '../ui/index.js';
+
+/** Each view is a folder with `view.css` and `view.js`, whose default export is a component that gets the `route`. */
+export const VIEWS = [
+  { id: 'mesh', title: 'Mesh', icon: 'mesh' },
+  { id: 'data', title: 'Data', icon: 'table' },
+  { id: 'query', title: 'Query', icon: 'terminal' },
+  { id: 'admin', title: 'Admin', icon: 'sliders' },
+  { id: 'start', title: 'Connect', icon: 'plug' },
+];
+
+const components = new Map();
+
+async function loadView(id) {
+  if (!components.has(id)) {
+    const [module] = await Promise.all([import(`../${id}/view.js`), loadStyle(`console/${id}/view.css`)]);
+    components.set(id, module.default);
+  }
+}
+
+function LazyView({ route }) {
+  const { error } = useLoad(() => loadView(route.view), []);
+  const [crash, recover] = useErrorBoundary((thrown) => reportError(thrown));
+  useEffect(() => {
+    if (crash) recover();
+  }, [route]);
+  // A browser remembers that an import has failed, so only a reload tries it again.
+  if (error ?? crash) return html`<${Failed} error=${error ?? crash} onRetry=${() => location.reload()} />`;
+  const View = components.get(route.view);
+  return View ? html`<${View} route=${route} />` : html`<${Loading} />`;
+}
+
+/** Leads to the mesh, or to the code that connects an app while the database is empty. */
+function Home() {
+  const first = useLoad(async (signal) => {
+    const { items } = await execute('SELECT name FROM system:collections', {}, { signal });
+    return items.some(({ name }) => !name.startsWith('system:')) ? 'mesh' : 'start';
+  }, []);
+  const view = first.error?.isForbidden ? 'data' : first.data;
+  useEffect(() => {
+    if (view) navigate(href([view]), { replace: true });
+  }, [view]);
+  return html`<${Loaded} resource=${first}>${() => null}<//>`;
+}
+
+export function CurrentView({ route }) {
+  if (route.view === '') return html`<${Home} />`;
+  if (VIEWS.some(({ id }) => id === route.view)) return html`<${LazyView} key=${route.view} route=${route} />`;
+  return html`<${Empty} icon="search" title="There is no such page" action=${html`<${Button} href="#/">Go to the start<//>`} />`;
+}
