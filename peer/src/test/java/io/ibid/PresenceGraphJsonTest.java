@@ -26,7 +26,8 @@ class PresenceGraphJsonTest {
                         PeerKey.parse(KITCHEN),
                         new PeerDescription("kitchen", "", "", "{}"),
                         false,
-                        List.of(new Connection(PeerKey.parse(TILL), "tcp")))));
+                        List.of(new Connection(PeerKey.parse(TILL), "tcp")),
+                        null)));
         DittoPresenceGraph graph = DittoPresenceGraph.of(
                 TILL,
                 new PeerDescription("till-1", "Linux", "0.1.0", "{\"role\":\"till\"}"),

@@ -2,17 +2,24 @@ package io.ibid.core.auth;
 
 import io.ibid.core.env.PeerKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This peer's own credential, as far as the core needs it.
  *
  * @param authorities the public keys of the certificate authorities whose revocations this peer obeys
+ * @param attestation of the grant, for peers that have no link to this one; null if its server issues none
  */
-public record Login(Grant grant, List<PeerKey> authorities) {
+public record Login(
+        Grant grant, List<PeerKey> authorities, @Nullable Attestation attestation) {
     /** A peer that has no credential. */
     public static final Login NONE = new Login(Grant.UNRESTRICTED, List.of());
 
     public Login {
         authorities = List.copyOf(authorities);
+    }
+
+    public Login(Grant grant, List<PeerKey> authorities) {
+        this(grant, authorities, null);
     }
 }

@@ -21,6 +21,9 @@ public interface ChannelLink {
     /** Whether the remote peer exchanges revocations, and vouches for references to attachments. */
     boolean usesLogins();
 
+    /** Whether the remote peer relays circuits and, if it is a server, accepts reports of the mesh. */
+    boolean supportsRouting();
+
     /** Whether this side dialled, and so chose the remote peer. */
     boolean isDialler();
 

@@ -1,7 +1,9 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.Attachments;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.Ablation;
@@ -23,6 +25,8 @@ import io.ibid.core.sync.SyncEngine;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One open database: creates the parts of the core, connects them, and gives access to them. {@link WritePath} has the path of a write, and
@@ -98,12 +102,16 @@ public final class Database {
                 publisher::snapshotForSessions,
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS));
-        this.presence = new Presence(config.sync().peerKey(), config.sync().isServer(), env);
+        this.presence = new Presence(
+                config.sync().peerKey(),
+                config.sync().isServer(),
+                env,
+                grant -> revocations().find(grant));
         this.chooser = new ConnectionChooser(sync::connect, sync::disconnect);
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
         this.revocations =
-                new Revocations(env, localState, () -> sync.access().login().authorities(), sync::endRevoked);
+                new Revocations(env, localState, () -> sync.access().login().authorities(), this::endRevoked);
         sync.setRevocations(revocations::find);
         store.register(revocations);
         List.of(attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
@@ -117,6 +125,11 @@ public final class Database {
         this.forbidden = new ForbiddenDocuments(this, env);
         this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
         this.indexing = new Indexing(writer);
+    }
+
+    private void endRevoked(Function<Grant, @Nullable Revocation> revoked) {
+        sync.endRevoked(revoked);
+        presence.removeRevoked(revoked);
     }
 
     public String databaseId() {
@@ -204,6 +217,7 @@ public final class Database {
      */
     public void setLogin(Login login) {
         sync.setLogin(login);
+        presence.setLogin(login);
         if (evictsForbidden) {
             forbidden.apply(login.grant().permissions());
         }

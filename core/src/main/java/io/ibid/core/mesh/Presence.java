@@ -1,15 +1,17 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Clock;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.env.Signatures;
-import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerRecord.Version;
@@ -17,64 +19,87 @@ import io.ibid.core.threshold.ChannelThreshold;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Gossips signed records, from which each peer builds the graph of the mesh. When a link comes up, both ends exchange the records that the
- * other lacks. From then on each relays new records to all remote peers but the one that sent them. Changes within a tenth of a second are
- * batched, and a peer announces its own record at most once a second. Each peer signs its record, so that no peer can speak for another.
+ * other lacks. From then on each relays a new record to all neighbours but the one that sent it, as soon as the record's owner is reachable.
+ * Changes within a tenth of a second are batched. Each peer signs its record, so that no peer can speak for another.
  *
- * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it. Servers take
- * no part, because the devices of one server need not form one mesh: devices see each other only over links among themselves.
+ * <p>A peer that was never {@link #introduce introduced} relays records but has none of its own, so the graph of others ends at it.
  *
- * <p>Loop only, except for {@link #graph}.
+ * <p>Devices see each other only over links among themselves, because the devices of one server need not form one mesh. A server relays
+ * nothing and has no record. Its graph holds what its devices {@link ServerReport report}.
+ *
+ * <p>Loop only, except for {@link #graph} and {@link #details}.
  */
 public final class Presence implements SideChannel {
-    private static final Logger log = Logs.of(Presence.class);
-
     private final PeerKey own;
     private final boolean isServer;
     private final Clock clock;
-    private final Timers timers;
-    private final Offload offload;
-    private final Signatures signatures;
+    private final Function<Grant, @Nullable Revocation> revocations;
     private final Roster roster;
     private final SignatureVerifier verifier;
+    private final OwnRecord ownRecord;
+    private final CoalescingTimer relayTimer;
+    private final CoalescingTimer graphTimer;
+    private final CoalescingTimer expiryTimer;
+    /** The links of the graph, oldest first. */
+    private final List<ChannelLink> links = new ArrayList<>();
+
     private final List<PresencePeer> peers = new ArrayList<>();
-    /** The owners of the records to relay, each with the remote peer that sent the record and is skipped; null skips none. */
-    private final SortedMap<PeerKey, @Nullable PresencePeer> news = new TreeMap<>();
+    private final List<ServerReport> servers = new ArrayList<>();
+    private final List<Runnable> listeners = new ArrayList<>();
 
     private volatile PresenceGraph graph = new PresenceGraph(false, List.of(), List.of());
-    private Runnable listener = () -> {};
     private @Nullable PeerDescription description;
-    private @Nullable SignedRecord announced;
+    private volatile PeerDetails details = PeerDetails.INITIAL;
     private boolean isMultihop = true;
-    private long epoch;
-    private long announcedAtMs;
-    private boolean isAnnouncementScheduled;
-    private boolean isRelayScheduled;
-    private boolean isExpiryScheduled;
 
-    public Presence(PeerKey own, boolean isServer, Env env) {
+    /** @param revocations returns a revocation of a grant; null if there is none */
+    public Presence(PeerKey own, boolean isServer, Env env, Function<Grant, @Nullable Revocation> revocations) {
+        Offload offload = whileOpen(env.offload());
+        Events events = new Events();
         this.own = own;
         this.isServer = isServer;
         this.clock = env.clock();
-        this.timers = env.timers();
-        this.offload = whileOpen(env.offload());
-        this.signatures = env.signatures();
-        this.roster = new Roster(own);
-        this.verifier = new SignatureVerifier(signatures, offload, this::accept, this::updateGraph);
-        this.epoch = clock.wallMs();
-        this.announcedAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
+        this.revocations = revocations;
+        this.roster = new Roster(own, events);
+        this.verifier = new SignatureVerifier(env.signatures(), offload, events);
+        this.ownRecord = new OwnRecord(env, offload, this::describe, this::onOwnRecordSigned);
+        this.relayTimer = new CoalescingTimer(env.timers(), () -> {
+            ChannelThreshold.PRESENCE_BATCH_MS.expired();
+            flush();
+        });
+        this.graphTimer = new CoalescingTimer(env.timers(), this::publishGraph);
+        this.expiryTimer = new CoalescingTimer(env.timers(), () -> {
+            roster.expire(clock.monotonicMs());
+            scheduleExpiry();
+        });
     }
 
-    /** Any thread. The graph after the last change. */
+    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is left to inform. */
+    private static Offload whileOpen(Offload offload) {
+        return (work, done) -> offload.run(work, failure -> {
+            if (!(failure instanceof IbidException refused && refused.code() == ErrorCode.STORE_CLOSED)) {
+                done.accept(failure);
+            }
+        });
+    }
+
+    /** Any thread. That of a large mesh is up to a second old. */
     public PresenceGraph graph() {
         return graph;
     }
+
+    /** Calls back when the graph or the description may have changed. */
+    public void whenChanged(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    // ---- this peer
 
     /** This peer. */
     public PeerKey own() {
@@ -86,26 +111,83 @@ public final class Presence implements SideChannel {
         return description;
     }
 
-    /** Calls back when the graph or the description may have changed. */
-    public void whenChanged(Runnable listener) {
-        this.listener = listener;
+    /** This peer's links to other devices at this moment, ascending by key. */
+    public List<Connection> connections() {
+        return roster.connections();
+    }
+
+    /** Any thread. What this peer announces besides its description. */
+    public PeerDetails details() {
+        return details;
     }
 
     /** Announces this description from now on. */
     public void introduce(PeerDescription self) {
         description = self;
-        changed();
+        onOwnChange();
+    }
+
+    public void setSyncGroup(long syncGroup) {
+        setDetails(new PeerDetails(syncGroup, details.subscriptions(), details.identity()));
+    }
+
+    public void setSubscriptions(SubscriptionSummary subscriptions) {
+        setDetails(new PeerDetails(details.syncGroup(), subscriptions, details.identity()));
+    }
+
+    /**
+     * Announces this peer's identity, and believes those that its authorities attest. All records are dropped when the authorities change:
+     * the sessions restart then, and bring the records again.
+     */
+    public void setLogin(Login login) {
+        if (verifier.setAuthorities(login.authorities())) {
+            roster.clear();
+            onGraphChange();
+        }
+        setDetails(details.withIdentity(login.attestation()));
+    }
+
+    /** Stops showing the identities for whose grant the function returns a revocation. */
+    public void removeRevoked(Function<Grant, @Nullable Revocation> revoked) {
+        roster.removeIdentities(identity -> revoked.apply(identity.asGrant()) != null);
+        onGraphChange();
     }
 
     /** Without multihop, this peer relays no records of other peers, and its graph shows only its direct connections. */
     public void setMultihop(boolean multihop) {
         if (multihop != isMultihop) {
             isMultihop = multihop;
-            roster.forEach(signed -> news.put(signed.record().owner(), null));
-            scheduleRelay();
-            updateGraph();
+            roster.relayable().forEach(signed -> relay(signed.record().owner(), null));
+            publishGraph();
         }
     }
+
+    private void setDetails(PeerDetails changed) {
+        if (!changed.equals(details)) {
+            details = changed;
+            onOwnChange();
+        }
+    }
+
+    private void onOwnChange() {
+        onGraphChange();
+        if (description != null && !isServer) {
+            ownRecord.scheduleUpdate();
+        }
+    }
+
+    private PeerRecord describe(Version version) {
+        return new PeerRecord(
+                own, version, Objects.requireNonNull(description), !servers.isEmpty(), connections(), details);
+    }
+
+    private void onOwnRecordSigned() {
+        peers.forEach(peer -> peer.enqueue(own));
+        flush();
+        reportToServers();
+    }
+
+    // ---- links
 
     @Override
     public ChannelId id() {
@@ -123,12 +205,19 @@ public final class Presence implements SideChannel {
 
     @Override
     public Handler open(ChannelLink link) {
-        PresencePeer peer = new PresencePeer(this, link);
-        if (isSharedWith(link) || link.isServer()) { // a server's links to its devices do not affect its graph
-            peers.add(peer);
+        if (link.isServer()) {
+            ServerReport server = new ServerReport(this, link);
+            servers.add(server);
+            onOwnChange();
+            return server;
         }
-        changed();
-        if (knowsAnybody() && isSharedWith(link)) {
+        if (isServer) {
+            return new DeviceReport(this, link);
+        }
+        PresencePeer peer = new PresencePeer(this, link);
+        peers.add(peer);
+        addNeighbour(link);
+        if (knowsAnybody()) {
             scheduleRelay();
         }
         return peer;
@@ -136,191 +225,175 @@ public final class Presence implements SideChannel {
 
     void disconnected(PresencePeer peer) {
         peers.remove(peer);
-        news.replaceAll((owner, from) -> from == peer ? null : from);
-        changed();
+        removeNeighbour(peer.link());
     }
 
-    /** Whether the presence protocol runs on this link. */
-    boolean isSharedWith(ChannelLink link) {
-        return !isServer && !link.isServer();
+    void disconnected(ServerReport server) {
+        servers.remove(server);
+        onOwnChange();
     }
 
-    boolean knowsAnybody() {
-        return description != null || !roster.isEmpty();
+    void addNeighbour(ChannelLink link) {
+        links.add(link);
+        roster.setNeighbour(link.peerKey(), link.transport(), clock.monotonicMs());
+        onOwnChange();
     }
 
-    /** Ignores work that is rejected because the database closes: that is no failure, and no remote peer is left to inform. */
-    private static Offload whileOpen(Offload offload) {
-        return (work, done) -> offload.run(work, failure -> {
-            if (!(failure instanceof IbidException refused && refused.code() == ErrorCode.STORE_CLOSED)) {
-                done.accept(failure);
-            }
-        });
+    /** Of several links to one peer, the graph shows the newest. */
+    void removeNeighbour(ChannelLink link) {
+        links.remove(link);
+        verifier.discard(link);
+        String remaining = links.reversed().stream()
+                .filter(other -> other.peerKey().equals(link.peerKey()))
+                .map(ChannelLink::transport)
+                .findFirst()
+                .orElse(null);
+        roster.setNeighbour(link.peerKey(), remaining, clock.monotonicMs());
+        onOwnChange();
     }
 
-    // ---- this peer
+    // ---- received records
 
-    private void changed() {
-        updateGraph();
-        scheduleAnnouncement();
+    SignatureVerifier verifier() {
+        return verifier;
     }
 
-    private void scheduleAnnouncement() {
-        if (description != null && !isAnnouncementScheduled && !isServer) {
-            isAnnouncementScheduled = true;
-            long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
-                    - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - announcedAtMs);
-            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::announce);
+    /**
+     * A server cannot tell a device to supersede a record from a run whose clock was ahead. So it lets any other epoch replace the record of
+     * an unreachable device.
+     */
+    boolean isNews(PeerKey owner, Version version) {
+        if (owner.equals(own)) {
+            return ownRecord.isOlderThan(version);
         }
+        SignedRecord replaceable = isServer && !roster.isReachable(owner) ? roster.get(owner) : null;
+        return roster.isNews(owner, version)
+                || (replaceable != null && replaceable.record().version().epoch() != version.epoch());
     }
 
-    /** No other announcement is scheduled while this one is in flight, so that records are signed in the order of their versions. */
-    private void announce() {
-        PeerRecord before = announced == null ? null : announced.record();
-        PeerRecord now = ownRecord(before);
-        if (now == null || (before != null && now.saysSame(before))) {
-            isAnnouncementScheduled = false;
-            return;
+    private final class Events implements Roster.Listener, SignatureVerifier.Host {
+        @Override
+        public boolean isNews(PeerKey owner, Version version) {
+            return Presence.this.isNews(owner, version);
         }
-        SignedRecord[] signed = new SignedRecord[1];
-        // The first signature of a process takes long.
-        offload.run(() -> signed[0] = SignedRecord.of(now, signatures), failure -> {
-            isAnnouncementScheduled = false;
-            announcedAtMs = clock.monotonicMs();
-            if (failure != null) {
-                log.error("Cannot announce this peer to the mesh: signing its presence record failed", failure);
+
+        @Override
+        public @Nullable Attestation verifiedIdentity(PeerKey owner) {
+            SignedRecord known = roster.get(owner);
+            return known == null ? null : known.record().identity();
+        }
+
+        @Override
+        public void onVerified(SignedRecord signed, PeerKey source) {
+            PeerRecord record = signed.record();
+            if (!isNews(record.owner(), record.version())) {
                 return;
             }
-            if (now.version().epoch() == epoch) {
-                announced = signed[0];
-                news.put(own, null);
-                relay();
+            if (record.owner().equals(own)) {
+                ownRecord.supersede(record.version());
+                onOwnChange();
+                return;
             }
-            scheduleAnnouncement(); // for changes made meanwhile
-        });
-    }
-
-    private @Nullable PeerRecord ownRecord(@Nullable PeerRecord before) {
-        PeerDescription self = description;
-        if (self == null) {
-            return null;
+            Attestation identity = record.identity();
+            boolean isRevoked = identity != null
+                    && !identity.equals(verifiedIdentity(record.owner()))
+                    && revocations.apply(identity.asGrant()) != null;
+            roster.put(isRevoked ? signed.withoutIdentity() : signed, source, clock.monotonicMs());
         }
-        Version version =
-                new Version(epoch, before == null ? 0 : before.version().sequence() + 1);
-        return new PeerRecord(own, version, self, graph.hasServer(), graph.connections());
-    }
 
-    /** Supersedes a record of this peer that is newer than its current one: an earlier run wrote it with a clock that was ahead. */
-    private void supersede(Version heard) {
-        if (isLaterThanOurs(heard) && heard.epoch() < Long.MAX_VALUE) {
-            epoch = heard.epoch() + 1;
-            announced = null;
-            changed();
+        @Override
+        public void onBatchEnded() {
+            onGraphChange();
         }
-    }
 
-    private boolean isLaterThanOurs(Version heard) {
-        return heard.isAfter(
-                announced == null ? new Version(epoch, -1) : announced.record().version());
-    }
-
-    // ---- remote peers
-
-    void received(PresencePeer from, List<SignedRecord> records) {
-        for (SignedRecord signed : records) {
-            PeerRecord record = signed.record();
-            if (record.owner().equals(own) ? isLaterThanOurs(record.version()) : roster.isNews(record)) {
-                verifier.add(from, signed);
-            }
+        @Override
+        public void onNews(PeerKey owner, @Nullable PeerKey source) {
+            relay(owner, source);
         }
-        verifier.start();
-    }
 
-    /** Accepts a record whose signature is verified. */
-    private void accept(PresencePeer from, SignedRecord signed) {
-        PeerRecord record = signed.record();
-        if (record.owner().equals(own)) {
-            supersede(record.version());
-        } else if (roster.add(signed, clock.monotonicMs())) {
-            news.put(record.owner(), from);
-            scheduleRelay();
+        @Override
+        public void onRemoved(PeerKey owner) {
+            peers.forEach(peer -> peer.dequeue(owner));
         }
     }
 
-    private void updateGraph() {
-        SortedMap<PeerKey, String> links = new TreeMap<>();
-        boolean hasServer = false;
-        for (PresencePeer peer : peers) {
-            ChannelLink link = peer.link();
-            hasServer |= link.isServer();
-            if (isSharedWith(link)) {
-                links.put(link.peerKey(), link.transport());
-            }
+    // ---- the graph
+
+    /** Publishing visits every known peer, so a large mesh does it after a delay that grows with its size. */
+    private void onGraphChange() {
+        int size = roster.size();
+        if (ChannelThreshold.PRESENCE_PROMPT_PEERS.isExceededBy(size)) {
+            graphTimer.schedule(ChannelThreshold.PRESENCE_GRAPH_DELAY_MS.cap(size));
+        } else {
+            publishGraph();
         }
-        List<Connection> connections = new ArrayList<>(links.size());
-        links.forEach((key, transport) -> connections.add(new Connection(key, transport)));
-        PresenceGraph whole = roster.look(hasServer, connections, clock.monotonicMs(), back -> {
-            news.putIfAbsent(back, null);
-            scheduleRelay();
-        });
+    }
+
+    private void publishGraph() {
+        PresenceGraph whole = new PresenceGraph(!servers.isEmpty(), connections(), roster.members(clock.monotonicMs()));
         graph = isMultihop ? whole : whole.neighboursOf(own);
         scheduleExpiry();
-        listener.run();
+        reportToServers();
+        listeners.forEach(Runnable::run);
     }
 
     private void scheduleExpiry() {
-        if (!isExpiryScheduled && roster.hasGone()) {
-            isExpiryScheduled = true;
-            timers.after(ChannelThreshold.PRESENCE_EXPIRY_MS.value(), () -> {
-                isExpiryScheduled = false;
-                roster.forget(clock.monotonicMs());
-                scheduleExpiry();
-            });
+        if (roster.hasUnreachable()) {
+            expiryTimer.schedule(ChannelThreshold.PRESENCE_EXPIRY_MS.value());
         }
     }
 
-    // ---- relaying
+    // ---- sending records
+
+    private void relay(PeerKey owner, @Nullable PeerKey source) {
+        for (PresencePeer peer : peers) {
+            if (!peer.link().peerKey().equals(source)) {
+                peer.enqueue(owner);
+                scheduleRelay();
+            }
+        }
+    }
 
     private void scheduleRelay() {
-        if (!isRelayScheduled) {
-            isRelayScheduled = true;
-            timers.after(ChannelThreshold.PRESENCE_BATCH_MS.startTimer(), () -> {
-                ChannelThreshold.PRESENCE_BATCH_MS.expired();
-                isRelayScheduled = false;
-                relay();
-            });
+        relayTimer.schedule(ChannelThreshold.PRESENCE_BATCH_MS.startTimer());
+    }
+
+    private void flush() {
+        List.copyOf(peers).forEach(PresencePeer::flush);
+    }
+
+    /** The report ends at peers that report to a server themselves, so a record reaches the server a few times at most. */
+    private void reportToServers() {
+        SignedRecord self = ownRecord.signed();
+        if (self != null && !servers.isEmpty()) {
+            List<SignedRecord> records = new ArrayList<>(List.of(self));
+            records.addAll(roster.region(record -> isMultihop && !record.reportsToServer()));
+            List.copyOf(servers).forEach(server -> server.update(records, !peers.isEmpty()));
         }
     }
 
-    private void relay() {
-        for (PresencePeer peer : List.copyOf(peers)) {
-            List<SignedRecord> records = new ArrayList<>();
-            news.forEach((owner, from) -> {
-                SignedRecord record = record(owner);
-                if (record != null && from != peer) {
-                    records.add(record);
-                }
-            });
-            peer.push(records);
-        }
-        news.clear();
+    boolean knowsAnybody() {
+        return description != null || roster.size() > 0;
     }
 
-    private @Nullable SignedRecord record(PeerKey owner) {
+    /** The record that remote peers may have from this peer; null if there is none. */
+    @Nullable
+    SignedRecord record(PeerKey owner) {
         if (owner.equals(own)) {
-            return announced;
+            return ownRecord.signed();
         }
-        return isMultihop ? roster.signed(owner) : null;
+        return isMultihop ? roster.get(owner) : null;
     }
 
-    /** The records that remote peers may have from this peer, its own among them. */
+    /** The records that a new neighbour may have from this peer, its own among them. */
     List<SignedRecord> records() {
         List<SignedRecord> records = new ArrayList<>();
-        if (announced != null) {
-            records.add(announced);
+        SignedRecord self = ownRecord.signed();
+        if (self != null) {
+            records.add(self);
         }
         if (isMultihop) {
-            roster.forEach(records::add);
+            records.addAll(roster.relayable());
         }
         return records;
     }

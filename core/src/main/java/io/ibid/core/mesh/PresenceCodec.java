@@ -1,5 +1,6 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * Encodes the presence channel's frames (docs/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and takes no
@@ -25,6 +27,7 @@ final class PresenceCodec {
     private static final int NEWS = 2;
 
     private static final int HAS_SERVER = 1;
+    private static final int HAS_DETAILS = 2;
 
     private PresenceCodec() {}
 
@@ -52,11 +55,12 @@ final class PresenceCodec {
 
     static byte[] bytes(PeerRecord record) {
         PeerDescription description = record.description();
+        PeerDetails details = record.details();
         ByteWriter out = new ByteWriter(256)
                 .bytes(record.owner().bytes())
                 .varint(record.version().epoch())
                 .varint(record.version().sequence())
-                .u8(record.hasServer() ? HAS_SERVER : 0)
+                .u8((record.hasServer() ? HAS_SERVER : 0) | (details == null ? 0 : HAS_DETAILS))
                 .text(description.deviceName())
                 .text(description.os())
                 .text(description.release())
@@ -65,11 +69,27 @@ final class PresenceCodec {
         for (Connection connection : record.connections()) {
             out.bytes(connection.peer().bytes()).text(connection.transport());
         }
+        if (details != null) {
+            write(out, details);
+        }
         return out.toByteArray();
     }
 
-    /** The messages of a frame. */
-    static List<PresenceMessage> messages(byte[] frame) {
+    private static void write(ByteWriter out, PeerDetails details) {
+        details.subscriptions().write(out.varint(details.syncGroup()));
+        Attestation identity = details.identity();
+        out.u8(identity == null ? 0 : 1);
+        if (identity != null) {
+            identity.write(out);
+        }
+    }
+
+    /**
+     * The messages of a frame.
+     *
+     * @param isNews selects records by owner and version; the others, which are most, are skipped without being decoded
+     */
+    static List<PresenceMessage> messages(byte[] frame, BiPredicate<PeerKey, PeerRecord.Version> isNews) {
         List<PresenceMessage> messages = new ArrayList<>();
         ByteReader in = ChannelId.PRESENCE.body(frame);
         while (in.remaining() > 0) {
@@ -78,8 +98,14 @@ final class PresenceCodec {
                 case KNOWN -> messages.add(known(in));
                 case NEWS -> {
                     byte[] bytes = in.blob();
-                    PeerRecord record = record(new ByteReader(bytes));
-                    messages.add(new PresenceMessage.News(new SignedRecord(record, bytes, in.bytes(Signatures.BYTES))));
+                    byte[] signature = in.bytes(Signatures.BYTES);
+                    ByteReader fields = new ByteReader(bytes);
+                    PeerKey owner = PeerKey.of(fields.bytes(PeerKey.LENGTH));
+                    PeerRecord.Version version = version(fields);
+                    if (isNews.test(owner, version)) {
+                        PeerRecord record = record(owner, version, fields);
+                        messages.add(new PresenceMessage.News(new SignedRecord(record, bytes, signature)));
+                    }
                 }
                 default -> {
                     if (type < SKIPPABLE_FROM) {
@@ -114,15 +140,10 @@ final class PresenceCodec {
     }
 
     /** What follows in the bytes is for later versions. */
-    private static PeerRecord record(ByteReader in) {
-        PeerKey owner = PeerKey.of(in.bytes(PeerKey.LENGTH));
-        PeerRecord.Version version = version(in);
-        boolean hasServer = (in.u8() & HAS_SERVER) != 0;
+    private static PeerRecord record(PeerKey owner, PeerRecord.Version version, ByteReader in) {
+        int flags = in.u8();
         PeerDescription description = new PeerDescription(
-                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
-                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
-                text(in, ChannelThreshold.PRESENCE_NAME_BYTES),
-                metadata(in));
+                text(in, ChannelThreshold.PRESENCE_NAME_BYTES), commonText(in), commonText(in), metadata(in));
         int count = in.count(PeerKey.LENGTH + 1);
         List<Connection> connections = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -130,9 +151,17 @@ final class PresenceCodec {
             if (i > 0 && connections.getLast().peer().compareTo(peer) >= 0) {
                 throw new MalformedException("connections are out of order");
             }
-            connections.add(new Connection(peer, text(in, ChannelThreshold.PRESENCE_NAME_BYTES)));
+            connections.add(new Connection(peer, commonText(in)));
         }
-        return new PeerRecord(owner, version, description, hasServer, connections);
+        PeerDetails details = (flags & HAS_DETAILS) == 0
+                ? null
+                : new PeerDetails(number(in), SubscriptionSummary.read(in), in.u8() == 0 ? null : Attestation.read(in));
+        return new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details);
+    }
+
+    /** A text that most records have in common, and so share. */
+    private static String commonText(ByteReader in) {
+        return text(in, ChannelThreshold.PRESENCE_NAME_BYTES).intern();
     }
 
     private static String text(ByteReader in, ChannelThreshold limit) {
@@ -146,6 +175,9 @@ final class PresenceCodec {
 
     private static String metadata(ByteReader in) {
         String text = text(in, ChannelThreshold.PRESENCE_METADATA_BYTES);
+        if (text.equals(PeerDescription.NO_METADATA)) {
+            return PeerDescription.NO_METADATA;
+        }
         if (!(Json.parse(text) instanceof Value.Struct)) {
             throw new MalformedException("metadata is not a JSON object");
         }

@@ -1,8 +1,14 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.env.PeerKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  * The mesh as one peer sees it. Immutable.
  *
  * @param hasServer whether this peer has a link to a server
- * @param connections the links of this peer, ascending by key; those to servers are left out
+ * @param connections the links of this peer, ascending by key; those to servers are left out, and a server has only those to devices
+ *     that report a mesh
  * @param others the peers that can be reached over links, directly or through others, ascending by key
  */
 public record PresenceGraph(boolean hasServer, List<Connection> connections, List<Member> others) {
+    static final Comparator<Member> BY_KEY = Comparator.comparing(Member::key);
 
     public PresenceGraph {
         connections = List.copyOf(connections);
@@ -25,12 +33,56 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
      *
      * @param description null as long as it has told nothing, which only a neighbour can be seen without
      * @param connections its links to peers that this one can see as well
+     * @param details null if it has told nothing, or runs version 0.1
      */
     public record Member(
-            PeerKey key, @Nullable PeerDescription description, boolean hasServer, List<Connection> connections) {
+            PeerKey key,
+            @Nullable PeerDescription description,
+            boolean hasServer,
+            List<Connection> connections,
+            @Nullable PeerDetails details) {
         public Member {
             connections = List.copyOf(connections);
         }
+
+        /** 0 if it has not said. */
+        public long syncGroup() {
+            return details == null ? 0 : details.syncGroup();
+        }
+
+        /** Null if it has not said. */
+        public @Nullable SubscriptionSummary subscriptions() {
+            return details == null ? null : details.subscriptions();
+        }
+
+        /** Who has logged in on it, if a trusted authority attests this and the login is neither revoked nor expired; else null. */
+        public @Nullable Attestation identityAt(long wallMs) {
+            Attestation identity = details == null ? null : details.identity();
+            return identity == null || identity.isExpiredAt(wallMs) ? null : identity;
+        }
+    }
+
+    /** Null if the peer is unreachable, or this peer itself. */
+    public @Nullable Member member(PeerKey key) {
+        int index = Collections.binarySearch(others, new Member(key, null, false, List.of(), null), BY_KEY);
+        return index < 0 ? null : others.get(index);
+    }
+
+    /** The number of links on the shortest path to each other peer. Searches the whole graph. */
+    public SortedMap<PeerKey, Integer> hops() {
+        SortedMap<PeerKey, Integer> hops = new TreeMap<>();
+        List<Connection> frontier = connections;
+        for (int distance = 1; !frontier.isEmpty(); distance++) {
+            List<Connection> next = new ArrayList<>();
+            for (Connection connection : frontier) {
+                Member member = member(connection.peer());
+                if (member != null && hops.putIfAbsent(member.key(), distance) == null) {
+                    next.addAll(member.connections());
+                }
+            }
+            frontier = next;
+        }
+        return hops;
     }
 
     /** The part of this graph that consists of the peer {@code own}, whose graph it is, and its direct neighbours. */
@@ -45,7 +97,8 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
                         member.hasServer(),
                         member.connections().stream()
                                 .filter(connection -> shown.contains(connection.peer()))
-                                .toList()))
+                                .toList(),
+                        member.details()))
                 .toList();
         return new PresenceGraph(hasServer, connections, neighbours);
     }

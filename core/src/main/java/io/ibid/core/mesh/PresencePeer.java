@@ -2,26 +2,33 @@ package io.ibid.core.mesh;
 
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerRecord.Version;
-import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The presence protocol with one remote peer. Each side first sends the versions of the records that it has (KNOWN), and responds to the other's
+ * The presence protocol between two devices. Each side first sends the versions of the records that it has (KNOWN), and responds to the other's
  * KNOWN with the records that the other lacks. From then on it pushes new records. Loop only.
  */
 final class PresencePeer implements SideChannel.Handler {
+    private enum Phase {
+        /** Nothing was sent. New records are not queued, because the remote peer will request them with its KNOWN. */
+        SILENT,
+        AWAITING_KNOWN,
+        EXCHANGED
+    }
+
     private final Presence presence;
     private final ChannelLink link;
-    private boolean hasSentKnown;
+    private final RecordQueue queue;
+    private Phase phase = Phase.SILENT;
 
     PresencePeer(Presence presence, ChannelLink link) {
         this.presence = presence;
         this.link = link;
+        this.queue = new RecordQueue(link, presence::record);
     }
 
     ChannelLink link() {
@@ -30,18 +37,18 @@ final class PresencePeer implements SideChannel.Handler {
 
     @Override
     public void received(byte[] frame) {
-        List<PresenceMessage> messages = PresenceCodec.messages(frame);
-        if (!presence.isSharedWith(link)) {
-            return;
-        }
-        List<SignedRecord> records = new ArrayList<>();
-        for (PresenceMessage message : messages) {
+        for (PresenceMessage message : PresenceCodec.messages(frame, presence::isNews)) {
             switch (message) {
                 case PresenceMessage.Known known -> sendMissing(known.versions());
-                case PresenceMessage.News news -> records.add(news.record());
+                case PresenceMessage.News news -> presence.verifier().add(link, news.record());
             }
         }
-        presence.received(this, records);
+        presence.verifier().start();
+    }
+
+    @Override
+    public void drained() {
+        queue.drained();
     }
 
     @Override
@@ -49,20 +56,26 @@ final class PresencePeer implements SideChannel.Handler {
         presence.disconnected(this);
     }
 
-    /** Pushes new records. The first call sends KNOWN instead, and the remote peer requests the records with its own KNOWN. */
-    void push(List<SignedRecord> news) {
-        if (!presence.isSharedWith(link)) {
-            return;
-        }
-        if (hasSentKnown) {
-            send(news);
-        } else if (presence.knowsAnybody()) {
-            sendKnown();
+    /** Queues the owner's record for the next {@link #flush}. */
+    void enqueue(PeerKey owner) {
+        if (phase != Phase.SILENT) {
+            queue.add(owner);
         }
     }
 
+    void dequeue(PeerKey owner) {
+        queue.remove(owner);
+    }
+
+    void flush() {
+        if (phase == Phase.SILENT && presence.knowsAnybody()) {
+            sendKnown();
+        }
+        queue.flush();
+    }
+
     private void sendKnown() {
-        hasSentKnown = true;
+        phase = Phase.AWAITING_KNOWN;
         SortedMap<Long, Version> versions = new TreeMap<>();
         for (SignedRecord signed : presence.records()) {
             PeerRecord record = signed.record();
@@ -73,32 +86,22 @@ final class PresencePeer implements SideChannel.Handler {
         link.send(frame.toByteArray());
     }
 
+    /** Only the first KNOWN is answered, so that a few bytes cannot request all records again and again. */
     private void sendMissing(SortedMap<Long, Version> known) {
-        if (!hasSentKnown) {
+        if (phase == Phase.EXCHANGED) {
+            return;
+        }
+        if (phase == Phase.SILENT) {
             sendKnown();
         }
-        List<SignedRecord> missing = new ArrayList<>();
+        phase = Phase.EXCHANGED;
         for (SignedRecord signed : presence.records()) {
             PeerRecord record = signed.record();
             Version theirs = known.get(PresenceMessage.nameOf(record.owner()));
             if (theirs == null || record.version().isAfter(theirs)) {
-                missing.add(signed);
+                queue.add(record.owner());
             }
         }
-        send(missing);
-    }
-
-    private void send(List<SignedRecord> records) {
-        ByteWriter frame = PresenceCodec.frame();
-        for (SignedRecord record : records) {
-            PresenceCodec.append(frame, new PresenceMessage.News(record));
-            if (ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(frame.size())) {
-                link.send(frame.toByteArray());
-                frame = PresenceCodec.frame();
-            }
-        }
-        if (!PresenceCodec.isEmpty(frame)) {
-            link.send(frame.toByteArray());
-        }
+        queue.flush();
     }
 }

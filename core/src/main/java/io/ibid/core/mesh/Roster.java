@@ -1,179 +1,359 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.mesh.PresenceGraph.Member;
 import io.ibid.core.threshold.ChannelThreshold;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The latest record of every other peer. A link between two of them counts when both tell of it, so that the death of a peer shows as soon
- * as its neighbours have noticed; who cannot be reached over such links is not shown, and forgotten after a while. Loop only.
+ * The latest record of every other peer, and the graph that these records span. A link counts when both of its ends list it, so the death of
+ * a peer shows as soon as its neighbours have noticed. A peer that is unreachable over such links is not shown, and its record expires.
+ *
+ * <p>A new record costs work in proportion to its links and to the peers that it makes reachable. Only {@link #members} visits the whole
+ * graph, and so only it notices that a peer has become unreachable. Loop only.
  */
 final class Roster {
     private static final Logger log = Logs.of(Roster.class);
 
-    private static final int RECORD_SIZE = 200;
-    private static final int CONNECTION_SIZE = 60;
+    private static final int RECORD_OVERHEAD_BYTES = 400;
+    private static final int CONNECTION_OVERHEAD_BYTES = 100;
 
-    private final PeerKey own;
-    private final SortedMap<PeerKey, Entry> entries = new TreeMap<>();
-    private long size;
-    private boolean isFull;
+    private static final long REACHABLE = Long.MIN_VALUE;
 
-    private static final class Entry {
-        private final SignedRecord signed;
-        /** Since when its owner cannot be reached; negative when it can. */
+    interface Listener {
+        /**
+         * The owner of a record is reachable, and remote peers may lack the record.
+         *
+         * @param source the neighbour that sent the record and so has it; null if unknown
+         */
+        void onNews(PeerKey owner, @Nullable PeerKey source);
+
+        void onRemoved(PeerKey owner);
+    }
+
+    private static final class Node {
+        private SignedRecord signed;
+        /** The nodes that list this one and that it lists. */
+        private final List<Node> links = new ArrayList<>(4);
+        /** The neighbour that sent the record, while the record is held back because its owner is unreachable; else null. */
+        private @Nullable PeerKey heldFrom;
+        /** Since when the owner is unreachable, or {@link #REACHABLE}. */
         private long goneSinceMs;
+        /** The number of the last search that visited this node. */
+        private long search;
+        /** Null after a change, until the next graph needs it. */
+        private @Nullable Member member;
 
-        private Entry(SignedRecord signed, long goneSinceMs) {
+        private Node(SignedRecord signed, long nowMs) {
             this.signed = signed;
-            this.goneSinceMs = goneSinceMs;
+            this.goneSinceMs = nowMs;
         }
 
         private PeerRecord record() {
             return signed.record();
         }
+
+        private PeerKey key() {
+            return record().owner();
+        }
+
+        private boolean isReachable() {
+            return goneSinceMs == REACHABLE;
+        }
+
+        /** Texts are held twice: encoded and decoded. */
+        private long size() {
+            return RECORD_OVERHEAD_BYTES
+                    + 2L * signed.bytes().length
+                    + (long) record().connections().size() * CONNECTION_OVERHEAD_BYTES;
+        }
     }
 
-    Roster(PeerKey own) {
+    private final PeerKey own;
+    private final Listener listener;
+    private final SortedMap<PeerKey, Node> nodes = new TreeMap<>();
+    /** The transport of this peer's link to each neighbour. */
+    private final SortedMap<PeerKey, String> neighbours = new TreeMap<>();
+
+    private long bytes;
+    private long searches;
+    private boolean hasWarned;
+
+    Roster(PeerKey own, Listener listener) {
         this.own = own;
+        this.listener = listener;
     }
 
-    boolean isEmpty() {
-        return entries.isEmpty();
-    }
-
-    @Nullable
-    PeerRecord get(PeerKey owner) {
-        Entry entry = entries.get(owner);
-        return entry == null ? null : entry.record();
+    int size() {
+        return nodes.size();
     }
 
     @Nullable
-    SignedRecord signed(PeerKey owner) {
-        Entry entry = entries.get(owner);
-        return entry == null ? null : entry.signed;
+    SignedRecord get(PeerKey owner) {
+        Node node = nodes.get(owner);
+        return node == null ? null : node.signed;
     }
 
-    void forEach(Consumer<SignedRecord> action) {
-        entries.values().forEach(entry -> action.accept(entry.signed));
+    boolean isReachable(PeerKey owner) {
+        Node node = nodes.get(owner);
+        return node != null && node.isReachable();
     }
 
-    /** Whether there is no such record of another peer yet, nor a later one. */
-    boolean isNews(PeerRecord record) {
-        PeerRecord known = get(record.owner());
-        return known == null || record.version().isAfter(known.version());
+    /** Whether there is neither this version of the owner's record, nor a later one. */
+    boolean isNews(PeerKey owner, Version version) {
+        Node node = nodes.get(owner);
+        return node == null || version.isAfter(node.record().version());
     }
 
-    /** Takes a record of another peer, unless a later one is here; false when it is no news. */
-    boolean add(SignedRecord signed, long nowMs) {
-        PeerRecord record = signed.record();
-        if (!isNews(record)) {
-            return false;
+    /** All records but those that are held back. */
+    List<SignedRecord> relayable() {
+        return nodes.values().stream()
+                .filter(node -> node.heldFrom == null)
+                .map(node -> node.signed)
+                .toList();
+    }
+
+    /** This peer's own links, ascending by key. */
+    List<Connection> connections() {
+        List<Connection> connections = new ArrayList<>(neighbours.size());
+        neighbours.forEach((key, transport) -> connections.add(new Connection(key, transport)));
+        return connections;
+    }
+
+    // ---- changes
+
+    /** @param transport of this peer's link to the neighbour; null if there is none any more */
+    void setNeighbour(PeerKey neighbour, @Nullable String transport, long nowMs) {
+        if (transport == null) {
+            neighbours.remove(neighbour);
+        } else {
+            neighbours.put(neighbour, transport);
         }
-        Entry known = entries.get(record.owner());
-        long grown = size + sizeOf(signed) - (known == null ? 0 : sizeOf(known.signed));
-        if (ChannelThreshold.PRESENCE_ROSTER_BYTES.isExceededBy(grown)) {
-            if (!isFull) {
-                log.warn(
-                        "The presence graph is full at {} peers; further presence records are ignored", entries.size());
+        Node node = nodes.get(neighbour);
+        if (node != null) {
+            node.member = null;
+            if (transport != null) {
+                spreadFrom(node, nowMs);
             }
-            isFull = true;
-            return false;
         }
-        size = grown;
-        entries.put(record.owner(), new Entry(signed, known == null ? nowMs : known.goneSinceMs));
-        return true;
     }
 
-    private static int sizeOf(SignedRecord signed) {
-        PeerRecord record = signed.record();
-        PeerDescription description = record.description();
-        return RECORD_SIZE
-                + signed.bytes().length
-                + description.deviceName().length()
-                + description.os().length()
-                + description.release().length()
-                + description.metadata().length()
-                + record.connections().size() * CONNECTION_SIZE;
+    /** Replaces the owner's record. */
+    void put(SignedRecord signed, PeerKey source, long nowMs) {
+        Node node = nodes.get(signed.record().owner());
+        if (node == null) {
+            node = new Node(signed, nowMs);
+            nodes.put(node.key(), node);
+        } else {
+            detach(node);
+            node.signed = signed;
+        }
+        node.heldFrom = source;
+        attach(node);
+        if (node.isReachable()
+                || neighbours.containsKey(node.key())
+                || node.links.stream().anyMatch(Node::isReachable)) {
+            spreadFrom(node, nowMs);
+        }
+        if (ChannelThreshold.PRESENCE_ROSTER_BYTES.isExceededBy(bytes)) {
+            evict();
+        }
+    }
+
+    private void attach(Node node) {
+        bytes += node.size();
+        for (Connection connection : node.record().connections()) {
+            Node other = nodes.get(connection.peer());
+            if (other != null && other != node && other.record().lists(node.key())) {
+                node.links.add(other);
+                other.links.add(node);
+                other.member = null;
+            }
+        }
+    }
+
+    private void detach(Node node) {
+        bytes -= node.size();
+        for (Node other : node.links) {
+            other.links.remove(node);
+            other.member = null;
+        }
+        node.links.clear();
+        node.member = null;
+    }
+
+    /** Marks a node as reachable, and with it all that it leads to. */
+    private void spreadFrom(Node start, long nowMs) {
+        List<Node> arrived = new ArrayList<>(List.of(start));
+        markReachable(start, nowMs);
+        for (int i = 0; i < arrived.size(); i++) {
+            for (Node next : arrived.get(i).links) {
+                if (!next.isReachable()) {
+                    markReachable(next, nowMs);
+                    arrived.add(next);
+                }
+            }
+        }
+    }
+
+    private void markReachable(Node node, long nowMs) {
+        boolean mayHaveExpiredElsewhere =
+                !node.isReachable() && ChannelThreshold.PRESENCE_REANNOUNCE_MS.isReachedBy(nowMs - node.goneSinceMs);
+        if (mayHaveExpiredElsewhere || node.heldFrom != null) {
+            listener.onNews(node.key(), mayHaveExpiredElsewhere ? null : node.heldFrom);
+        }
+        node.heldFrom = null;
+        node.goneSinceMs = REACHABLE;
+    }
+
+    /** Stops showing the identities that are no longer valid. Their records are relayed unchanged. */
+    void removeIdentities(Predicate<Attestation> isInvalid) {
+        for (Node node : nodes.values()) {
+            Attestation identity = node.record().identity();
+            if (identity != null && isInvalid.test(identity)) {
+                node.signed = node.signed.withoutIdentity();
+                node.member = null;
+            }
+        }
+    }
+
+    // ---- removal
+
+    /** Whether any record waits to expire. */
+    boolean hasUnreachable() {
+        return nodes.values().stream().anyMatch(node -> !node.isReachable());
+    }
+
+    /** Removes the records whose owners have been unreachable for long enough. */
+    void expire(long nowMs) {
+        nodes.values().stream()
+                .filter(node -> !node.isReachable()
+                        && ChannelThreshold.PRESENCE_EXPIRY_MS.isReachedBy(nowMs - node.goneSinceMs))
+                .toList()
+                .forEach(this::remove);
+    }
+
+    void clear() {
+        List.copyOf(nodes.values()).forEach(this::remove);
     }
 
     /**
-     * Finds out who can be reached, and what the mesh looks like.
-     *
-     * @param back told of those who were away for so long that others may not know them any more
+     * Frees a quarter of the capacity. A record is charged to the peers on the path to its owner or, if there is no path, to the neighbour that
+     * sent it. So a flood of invented peers displaces only those behind the peer that invents them.
      */
-    PresenceGraph look(boolean hasServer, List<Connection> links, long nowMs, Consumer<PeerKey> back) {
-        SortedMap<PeerKey, List<Connection>> reached = reach(links);
-        entries.forEach((key, entry) -> {
-            if (!reached.containsKey(key)) {
-                entry.goneSinceMs = entry.goneSinceMs < 0 ? nowMs : entry.goneSinceMs;
-            } else if (entry.goneSinceMs >= 0) {
-                if (ChannelThreshold.PRESENCE_REANNOUNCE_MS.isReachedBy(nowMs - entry.goneSinceMs)) {
-                    back.accept(key);
-                }
-                entry.goneSinceMs = -1;
-            }
-        });
-        List<PresenceGraph.Member> members = new ArrayList<>(reached.size());
-        reached.forEach((key, connections) -> members.add(member(key, connections)));
-        return new PresenceGraph(hasServer, links, members);
-    }
-
-    private PresenceGraph.Member member(PeerKey key, List<Connection> connections) {
-        PeerRecord record = get(key);
-        return record == null
-                ? new PresenceGraph.Member(key, null, false, connections)
-                : new PresenceGraph.Member(key, record.description(), record.hasServer(), connections);
-    }
-
-    /** Everybody who can be reached over links that both ends tell of, with these links. Our own links we know by ourselves. */
-    private SortedMap<PeerKey, List<Connection>> reach(List<Connection> links) {
-        SortedMap<PeerKey, List<Connection>> reached = new TreeMap<>();
-        Deque<PeerKey> open = new ArrayDeque<>();
-        for (Connection link : links) {
-            reached.put(link.peer(), new ArrayList<>(List.of(new Connection(own, link.transport()))));
-            open.add(link.peer());
-        }
-        while (!open.isEmpty()) {
-            PeerKey key = open.remove();
-            PeerRecord record = get(key);
-            for (Connection told : record == null ? List.<Connection>of() : record.connections()) {
-                PeerRecord other = get(told.peer());
-                if (other != null && other.tellsOf(key)) {
-                    reached.getOrDefault(key, new ArrayList<>()).add(told);
-                    if (reached.putIfAbsent(told.peer(), new ArrayList<>()) == null) {
-                        open.add(told.peer());
-                    }
-                }
+    private void evict() {
+        FairShare<Node> tree = new FairShare<>();
+        Map<Node, FairShare<Node>.Branch> branches = new LinkedHashMap<>();
+        search(
+                node -> true,
+                (parent, node) -> branches.put(
+                        node, branches.getOrDefault(parent, tree.root()).add(node, node.size())));
+        Map<PeerKey, FairShare<Node>.Branch> bySource = new LinkedHashMap<>();
+        for (Node node : nodes.values()) {
+            if (node.search != searches) {
+                bySource.computeIfAbsent(node.heldFrom, source -> tree.root().add(null, 0))
+                        .add(node, node.size());
             }
         }
-        reached.values().forEach(connections -> connections.sort(Comparator.comparing(Connection::peer)));
-        return reached;
+        List<Node> surplus = tree.surplus(ChannelThreshold.PRESENCE_ROSTER_BYTES.value() * 3 / 4);
+        if (!hasWarned) {
+            hasWarned = true;
+            log.warn(
+                    "The presence graph is full at {} peers, so those of its largest branch are dropped; a peer may be inventing them",
+                    nodes.size());
+        }
+        surplus.forEach(this::remove);
     }
 
-    /** Forgets who was away for long enough. */
-    void forget(long nowMs) {
-        entries.values().removeIf(entry -> {
-            boolean isOver = entry.goneSinceMs >= 0
-                    && ChannelThreshold.PRESENCE_EXPIRY_MS.isReachedBy(nowMs - entry.goneSinceMs);
-            size -= isOver ? sizeOf(entry.signed) : 0;
-            return isOver;
+    private void remove(Node node) {
+        detach(node);
+        nodes.remove(node.key());
+        listener.onRemoved(node.key());
+    }
+
+    // ---- the graph
+
+    /** The reachable peers, ascending by key. Starts the expiry of the others. */
+    List<Member> members(long nowMs) {
+        search(node -> true, (parent, node) -> {});
+        List<Member> members = new ArrayList<>(nodes.size());
+        for (Node node : nodes.values()) {
+            if (node.search == searches) {
+                members.add(member(node));
+            } else if (node.isReachable()) {
+                node.goneSinceMs = nowMs;
+            }
+        }
+        int described = members.size();
+        neighbours.forEach((key, transport) -> {
+            if (!nodes.containsKey(key)) {
+                members.add(new Member(key, null, false, List.of(new Connection(own, transport)), null));
+            }
         });
-        isFull = false;
+        if (members.size() > described) {
+            members.sort(PresenceGraph.BY_KEY);
+        }
+        return members;
     }
 
-    /** Whether anybody is away who is not forgotten yet. */
-    boolean hasGone() {
-        return entries.values().stream().anyMatch(entry -> entry.goneSinceMs >= 0);
+    private Member member(Node node) {
+        if (node.member == null) {
+            PeerRecord record = node.record();
+            List<Connection> connections = new ArrayList<>(node.links.size() + 1);
+            node.links.forEach(other -> connections.add(record.connectionTo(other.key())));
+            String transport = neighbours.get(node.key());
+            if (transport != null) {
+                connections.add(new Connection(own, transport));
+            }
+            connections.sort(Comparator.comparing(Connection::peer));
+            node.member =
+                    new Member(node.key(), record.description(), record.hasServer(), connections, record.details());
+        }
+        return node.member;
+    }
+
+    /** The records of the peers that are reachable without passing a peer that is not included. */
+    List<SignedRecord> region(Predicate<PeerRecord> isIncluded) {
+        List<SignedRecord> region = new ArrayList<>();
+        search(node -> isIncluded.test(node.record()), (parent, node) -> region.add(node.signed));
+        return region;
+    }
+
+    /** Breadth-first from this peer. The visitor gets each node after its parent, which is null for a neighbour. */
+    private void search(Predicate<Node> isIncluded, BiConsumer<@Nullable Node, Node> visitor) {
+        searches++;
+        List<Node> found = new ArrayList<>();
+        BiConsumer<@Nullable Node, Node> visit = (parent, node) -> {
+            if (node.search != searches && isIncluded.test(node)) {
+                node.search = searches;
+                found.add(node);
+                visitor.accept(parent, node);
+            }
+        };
+        for (PeerKey neighbour : neighbours.keySet()) {
+            Node node = nodes.get(neighbour);
+            if (node != null) {
+                visit.accept(null, node);
+            }
+        }
+        for (int i = 0; i < found.size(); i++) {
+            Node parent = found.get(i);
+            for (Node next : parent.links) {
+                visit.accept(parent, next);
+            }
+        }
     }
 }

@@ -1,92 +1,178 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Verifies the signatures of received records off the loop, one batch at a time. Only the latest record of each owner waits, and their total
- * size is bounded, so that a remote peer cannot fill the memory. Loop only.
+ * Verifies received records off the loop, one batch at a time. Each link has a queue of its own and an equal share of every batch, and the
+ * longest queue is shortened when all together are too large. So forged records neither displace nor delay those from other links. Loop only.
  */
 final class SignatureVerifier {
     private static final Logger log = Logs.of(SignatureVerifier.class);
 
+    interface Host {
+        boolean isNews(PeerKey owner, PeerRecord.Version version);
+
+        /** The identity in the owner's present record, which needs no second check. */
+        @Nullable
+        Attestation verifiedIdentity(PeerKey owner);
+
+        /** Takes a record that its owner has signed. An identity that no trusted authority has signed was removed from it. */
+        void onVerified(SignedRecord record, PeerKey source);
+
+        void onBatchEnded();
+    }
+
+    /** The latest unverified record of each owner from one link, in the order of arrival. */
+    private final class Queue {
+        private final SequencedMap<PeerKey, SignedRecord> records = new LinkedHashMap<>();
+        private long bytes;
+
+        void add(SignedRecord record) {
+            SignedRecord replaced = records.put(record.record().owner(), record);
+            count(record.size() - (replaced == null ? 0 : replaced.size()));
+        }
+
+        SignedRecord removeFirst() {
+            SignedRecord first = records.pollFirstEntry().getValue();
+            count(-first.size());
+            return first;
+        }
+
+        private void count(long change) {
+            bytes += change;
+            totalBytes += change;
+        }
+    }
+
+    private static final class Check {
+        private final ChannelLink source;
+        private final SignedRecord record;
+        private final @Nullable Attestation knownIdentity;
+        /** Set off the loop; null if the record is forged. */
+        private @Nullable SignedRecord verified;
+
+        Check(ChannelLink source, SignedRecord record, @Nullable Attestation knownIdentity) {
+            this.source = source;
+            this.record = record;
+            this.knownIdentity = knownIdentity;
+        }
+    }
+
     private final Signatures signatures;
     private final Offload offload;
-    private final BiConsumer<PresencePeer, SignedRecord> genuine;
-    private final Runnable done;
-    private SortedMap<PeerKey, Received> waiting = new TreeMap<>();
-    private long bytes;
+    private final Host host;
+    /** No queue is empty. */
+    private final Map<ChannelLink, Queue> queues = new LinkedHashMap<>();
+
+    private List<PeerKey> authorities = List.of();
+    private long totalBytes;
     private boolean isBusy;
     /** A peer that forges one record may forge thousands, so only the first is logged as a warning. */
     private boolean hasWarned;
 
-    private record Received(PresencePeer from, SignedRecord record) {}
-
-    /**
-     * @param genuine called with each record that its owner has signed, and the remote peer that sent it
-     * @param done called after each batch
-     */
-    SignatureVerifier(
-            Signatures signatures, Offload offload, BiConsumer<PresencePeer, SignedRecord> genuine, Runnable done) {
+    SignatureVerifier(Signatures signatures, Offload offload, Host host) {
         this.signatures = signatures;
         this.offload = offload;
-        this.genuine = genuine;
-        this.done = done;
+        this.host = host;
     }
 
-    void add(PresencePeer from, SignedRecord record) {
-        PeerKey owner = record.record().owner();
-        Received before = waiting.get(owner);
-        boolean isLatest = before == null
-                || record.record().version().isAfter(before.record().record().version());
-        if (isLatest && !ChannelThreshold.PRESENCE_UNVERIFIED_BYTES.isExceededBy(bytes + record.bytes().length)) {
-            bytes += record.bytes().length;
-            waiting.put(owner, new Received(from, record));
+    /** Sets whose attestations are believed; false if nothing has changed. A batch that is in flight during a change is discarded. */
+    boolean setAuthorities(List<PeerKey> keys) {
+        boolean isChanged = !keys.equals(authorities);
+        authorities = keys;
+        return isChanged;
+    }
+
+    void add(ChannelLink source, SignedRecord record) {
+        queues.computeIfAbsent(source, link -> new Queue()).add(record);
+        while (ChannelThreshold.PRESENCE_UNVERIFIED_BYTES.isExceededBy(totalBytes)) {
+            Collections.max(queues.values(), Comparator.comparingLong(queue -> queue.bytes))
+                    .removeFirst();
+            queues.values().removeIf(queue -> queue.records.isEmpty());
         }
+    }
+
+    /** Drops what a closed link has sent. Its successor starts with a full exchange. */
+    void discard(ChannelLink source) {
+        Queue queue = queues.remove(source);
+        totalBytes -= queue == null ? 0 : queue.bytes;
     }
 
     void start() {
-        if (isBusy || waiting.isEmpty()) {
+        List<Check> batch = isBusy ? List.of() : takeBatch();
+        if (batch.isEmpty()) {
             return;
         }
         isBusy = true;
-        List<Received> batch = List.copyOf(waiting.values());
-        waiting = new TreeMap<>();
-        bytes = 0;
-        List<Received> signed = new ArrayList<>();
-        offload.run(
-                () -> batch.stream()
-                        .filter(received -> received.record().isGenuine(signatures))
-                        .forEach(signed::add),
-                failure -> {
-                    isBusy = false;
-                    if (failure != null) {
-                        log.warn(
-                                "Ignoring {} presence records: their signatures could not be verified",
-                                batch.size(),
-                                failure);
-                        signed.clear();
-                    } else if (signed.size() < batch.size()) {
-                        log.atLevel(hasWarned ? Level.DEBUG : Level.WARN)
-                                .log(
-                                        "Ignoring {} of {} presence records: they are not signed by the peer that they describe",
-                                        batch.size() - signed.size(),
-                                        batch.size());
-                        hasWarned = true;
-                    }
-                    signed.forEach(received -> genuine.accept(received.from(), received.record()));
-                    done.run();
-                    start();
-                });
+        List<PeerKey> trusted = authorities;
+        offload.run(() -> batch.forEach(check -> check.verified = verify(check, trusted)), failure -> {
+            isBusy = false;
+            if (failure != null) {
+                log.warn("Ignoring {} presence records: their signatures could not be verified", batch.size(), failure);
+            } else if (trusted.equals(authorities)) {
+                batch.forEach(this::deliver);
+                host.onBatchEnded();
+            }
+            start();
+        });
+    }
+
+    /** Takes records from all links in turn. Most records arrive on several links, and are verified once. */
+    private List<Check> takeBatch() {
+        List<Check> batch = new ArrayList<>();
+        Map<PeerKey, SignedRecord> taken = new LinkedHashMap<>();
+        while (!queues.isEmpty() && !ChannelThreshold.PRESENCE_VERIFIED_RECORDS.isReachedBy(batch.size())) {
+            queues.forEach((source, queue) -> {
+                SignedRecord signed = queue.removeFirst();
+                PeerKey owner = signed.record().owner();
+                if (host.isNews(owner, signed.record().version()) && !signed.isSame(taken.put(owner, signed))) {
+                    batch.add(new Check(source, signed, host.verifiedIdentity(owner)));
+                }
+            });
+            queues.values().removeIf(queue -> queue.records.isEmpty());
+        }
+        return batch;
+    }
+
+    /** Off the loop. */
+    private @Nullable SignedRecord verify(Check check, List<PeerKey> trusted) {
+        if (!check.record.isGenuine(signatures)) {
+            return null;
+        }
+        PeerRecord record = check.record.record();
+        Attestation identity = record.identity();
+        boolean isBelieved = identity == null
+                || identity.equals(check.knownIdentity)
+                || trusted.stream().anyMatch(authority -> identity.isSignedBy(authority, record.owner(), signatures));
+        return isBelieved ? check.record : check.record.withoutIdentity();
+    }
+
+    private void deliver(Check check) {
+        if (check.verified != null) {
+            host.onVerified(check.verified, check.source.peerKey());
+            return;
+        }
+        check.source.reportFault("it sent a presence record that its owner has not signed");
+        log.atLevel(hasWarned ? Level.DEBUG : Level.WARN)
+                .log(
+                        "Ignoring a presence record from {}: it is not signed by the peer that it describes",
+                        check.source.peerKey());
+        hasWarned = true;
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.remote;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -19,7 +20,11 @@ import java.util.function.LongSupplier;
  */
 public final class RemoteQueries implements SideChannel {
 
-    public record ConnectedPeer(PeerKey key, boolean isServer) {}
+    public record ConnectedPeer(PeerKey key, Grant grant) {
+        public boolean isServer() {
+            return grant.isServer();
+        }
+    }
 
     /**
      * The limits of one response.
@@ -52,7 +57,7 @@ public final class RemoteQueries implements SideChannel {
     public List<ConnectedPeer> connectedPeers() {
         return peers.values().stream()
                 .map(RemoteQueryPeer::link)
-                .map(link -> new ConnectedPeer(link.peerKey(), link.isServer()))
+                .map(link -> new ConnectedPeer(link.peerKey(), link.grant()))
                 .toList();
     }
 

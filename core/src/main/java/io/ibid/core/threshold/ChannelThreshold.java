@@ -85,8 +85,14 @@ public enum ChannelThreshold implements Threshold {
     PRESENCE_BATCH_MS(Range.tunable(100, 1, 20)),
     /** The least time between two records that a peer signs about itself. */
     PRESENCE_OWN_INTERVAL_MS(Range.tunable(1_000, 20, 200)),
-    /** The size from which a frame of presence takes no further record. */
-    PRESENCE_FRAME_BYTES(Range.tunable(64 << 10, 16, 512)),
+    /** The size from which a frame of presence takes no further record, and a link that has not sent as much no further frame. */
+    PRESENCE_FRAME_BYTES(Range.tunable(16 << 10, 16, 512)),
+    /** Records whose signatures are verified in one task. */
+    PRESENCE_VERIFIED_RECORDS(Range.tunable(64, 1, 3)),
+    /** Known peers up to which the graph is published after every change. */
+    PRESENCE_PROMPT_PEERS(Range.tunable(64, 1, 3)),
+    /** The longest delay before the graph of a larger mesh is published. The delay is a millisecond for each peer. */
+    PRESENCE_GRAPH_DELAY_MS(Range.tunable(1_000, 4, 6)),
     /** The absence after which a returning peer's record is passed on again, since others may have expired it. */
     PRESENCE_REANNOUNCE_MS(Range.tunable(10_000, 100, 2_000)),
     /** The time after which the record of an unreachable peer expires. */

@@ -3,11 +3,15 @@ package io.ibid.core.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,7 +28,8 @@ class PresenceCodecTest {
             new Version(300, 2),
             new PeerDescription("till", "Linux", "0.1.0", "{\"a\":1}"),
             true,
-            List.of(new Connection(key(2), "tcp"), new Connection(key(3), "tls")));
+            List.of(new Connection(key(2), "tcp"), new Connection(key(3), "tls")),
+            null);
 
     static PeerKey key(int number) {
         byte[] bytes = new byte[PeerKey.LENGTH];
@@ -48,6 +53,10 @@ class PresenceCodecTest {
         return frame.toByteArray();
     }
 
+    private static List<PresenceMessage> messages(byte[] frame) {
+        return PresenceCodec.messages(frame, (owner, version) -> true);
+    }
+
     private static PresenceMessage known() {
         TreeMap<Long, Version> versions = new TreeMap<>();
         versions.put(PresenceMessage.nameOf(key(1)), new Version(300, 2));
@@ -58,7 +67,7 @@ class PresenceCodecTest {
     @Test
     void messages_are_read_as_they_were_written() {
         byte[] frame = frame(known(), new PresenceMessage.News(signed(RECORD)));
-        List<PresenceMessage> read = PresenceCodec.messages(frame);
+        List<PresenceMessage> read = messages(frame);
         assertThat(read).first().isEqualTo(known());
         assertThat(((PresenceMessage.News) read.getLast()).record().record()).isEqualTo(RECORD);
         assertThat(frame(read.toArray(PresenceMessage[]::new))).isEqualTo(frame);
@@ -78,13 +87,30 @@ class PresenceCodecTest {
     }
 
     @Test
+    void details_follow_the_fields_of_the_first_version() {
+        Grant grant = new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 5, 6);
+        PeerDetails details = new PeerDetails(
+                7,
+                SubscriptionSummary.NONE,
+                Attestation.of(grant, signed(RECORD).signature()));
+        PeerRecord record = new PeerRecord(key(1), RECORD.version(), RECORD.description(), true, List.of(), details);
+
+        assertThat(HexFormat.of().formatHex(PresenceCodec.bytes(record)))
+                .contains("ac02" + "02" + "03" + "0474696c6c")
+                .endsWith("7d" + "00" + "07" + "00" + "01" + "03616e6e" + "a0" + "05" + "06" + "55".repeat(64));
+        assertThat(messages(frame(new PresenceMessage.News(signed(record)))))
+                .singleElement()
+                .extracting(news -> ((PresenceMessage.News) news).record().record())
+                .isEqualTo(record);
+    }
+
+    @Test
     void what_later_versions_add_is_skipped_and_passed_on() {
         byte[] more = Arrays.copyOf(PresenceCodec.bytes(RECORD), 200);
         SignedRecord later = new SignedRecord(RECORD, more, signed(RECORD).signature());
         byte[] frame = frame(new PresenceMessage.News(later));
         byte[] longer = new ByteWriter().bytes(frame).u8(200).blob(new byte[3]).toByteArray();
-        PresenceMessage.News read =
-                (PresenceMessage.News) PresenceCodec.messages(longer).getFirst();
+        PresenceMessage.News read = (PresenceMessage.News) messages(longer).getFirst();
         assertThat(read.record().record()).isEqualTo(RECORD);
         assertThat(frame(read)).isEqualTo(frame);
     }
@@ -100,27 +126,29 @@ class PresenceCodecTest {
                 "0110" + "02" + "0102" // cut short
             })
     void what_is_no_frame_of_ours_is_refused(String hex) {
-        assertThatThrownBy(() -> PresenceCodec.messages(HexFormat.of().parseHex(hex)))
-                .isInstanceOf(MalformedException.class);
+        assertThatThrownBy(() -> messages(HexFormat.of().parseHex(hex))).isInstanceOf(MalformedException.class);
     }
 
     @Test
     void metadata_that_is_no_object_and_links_out_of_order_are_refused() {
         for (PeerRecord wrong : List.of(
-                new PeerRecord(key(1), new Version(1, 1), new PeerDescription("", "", "", "[1]"), false, List.of()),
+                new PeerRecord(
+                        key(1), new Version(1, 1), new PeerDescription("", "", "", "[1]"), false, List.of(), null),
                 new PeerRecord(
                         key(1),
                         new Version(1, 1),
                         RECORD.description(),
                         false,
-                        List.of(new Connection(key(3), "tcp"), new Connection(key(2), "tcp"))),
+                        List.of(new Connection(key(3), "tcp"), new Connection(key(2), "tcp")),
+                        null),
                 new PeerRecord(
                         key(1),
                         new Version(1, 1),
                         new PeerDescription("x".repeat(257), "", "", "{}"),
                         false,
-                        List.of()))) {
-            assertThatThrownBy(() -> PresenceCodec.messages(frame(new PresenceMessage.News(signed(wrong)))))
+                        List.of(),
+                        null))) {
+            assertThatThrownBy(() -> messages(frame(new PresenceMessage.News(signed(wrong)))))
                     .isInstanceOf(MalformedException.class);
         }
     }
@@ -135,7 +163,7 @@ class PresenceCodecTest {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
             }
             try {
-                PresenceCodec.messages(damaged);
+                messages(damaged);
             } catch (MalformedException expected) {
                 assertThat(expected.getMessage()).isNotBlank();
             }

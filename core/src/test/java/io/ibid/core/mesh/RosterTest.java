@@ -4,79 +4,131 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerRecord.Version;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Who counts as there, and who is remembered. */
+/** Who counts as reachable, whose records are relayed, and who is remembered. */
 class RosterTest {
-    private final Roster roster = new Roster(PresenceCodecTest.key(0));
-    private final List<PeerKey> back = new ArrayList<>();
+    private static final String LARGE = "{\"a\":\"" + "x".repeat(50_000) + "\"}";
 
-    private static SignedRecord record(int owner, int sequence, int... links) {
-        List<Connection> connections = new ArrayList<>();
-        for (int link : links) {
-            connections.add(new Connection(PresenceCodecTest.key(link), "tcp"));
+    private final List<Integer> relayed = new ArrayList<>();
+    private final Roster roster = new Roster(key(0), new Roster.Listener() {
+        @Override
+        public void onNews(PeerKey owner, @Nullable PeerKey source) {
+            relayed.add(number(owner));
         }
-        return PresenceCodecTest.signed(new PeerRecord(
-                PresenceCodecTest.key(owner),
-                new Version(1, sequence),
-                new PeerDescription("", "", "", "{}"),
-                false,
-                connections));
+
+        @Override
+        public void onRemoved(PeerKey owner) {}
+    });
+
+    static PeerKey key(int number) {
+        return PeerKey.of(ByteBuffer.allocate(PeerKey.LENGTH)
+                .put((byte) 2)
+                .putInt(PeerKey.LENGTH - Integer.BYTES, number)
+                .array());
     }
 
-    /** Those who can be reached over a link to peer 1, or without any link. */
+    static int number(PeerKey key) {
+        return ByteBuffer.wrap(key.bytes()).getInt(PeerKey.LENGTH - Integer.BYTES);
+    }
+
+    static PeerRecord record(int owner, int sequence, String metadata, int... links) {
+        List<Connection> connections = Arrays.stream(links)
+                .mapToObj(link -> new Connection(key(link), "tcp"))
+                .toList();
+        PeerDescription description = new PeerDescription("", "", "", metadata);
+        return new PeerRecord(key(owner), new Version(1, sequence), description, false, connections, null);
+    }
+
+    private void put(int source, PeerRecord record) {
+        roster.put(PresenceCodecTest.signed(record), key(source), 0);
+    }
+
+    /** Those who can be reached over a link to peer 1, or without it. */
     private List<Integer> seen(boolean hasLink, long nowMs) {
-        List<Connection> links = hasLink ? List.of(new Connection(PresenceCodecTest.key(1), "tcp")) : List.of();
-        return roster.look(false, links, nowMs, back::add).others().stream()
-                .map(member -> (int) member.key().bytes()[PeerKey.LENGTH - 1])
+        roster.setNeighbour(key(1), hasLink ? "tcp" : null, nowMs);
+        return roster.members(nowMs).stream()
+                .map(member -> number(member.key()))
                 .toList();
     }
 
     @Test
-    void a_link_counts_when_both_ends_tell_of_it() {
-        roster.add(record(1, 1, 0, 2), 0);
-        roster.add(record(2, 1), 0);
+    void a_link_counts_when_both_ends_list_it_and_only_then_is_the_record_relayed() {
+        put(1, record(1, 1, "{}", 0, 2));
+        put(1, record(2, 1, "{}", 3));
+        put(1, record(3, 1, "{}", 2));
         assertThat(seen(true, 0)).containsExactly(1);
-        roster.add(record(2, 2, 1), 0);
-        assertThat(seen(true, 0)).containsExactly(1, 2);
-        assertThat(roster.add(record(2, 1), 0)).as("an older record").isFalse();
+        assertThat(relayed).containsExactly(1);
+        assertThat(roster.relayable()).hasSize(1);
+
+        put(1, record(2, 2, "{}", 1, 3));
+        assertThat(relayed).containsExactly(1, 2, 3);
+        assertThat(seen(true, 0)).containsExactly(1, 2, 3);
+        assertThat(roster.isNews(key(2), new Version(1, 1)))
+                .as("an older record")
+                .isFalse();
     }
 
     @Test
-    void who_was_away_for_ten_seconds_is_told_of_again_and_after_thirty_forgotten() {
-        roster.add(record(1, 1, 0, 2), 0);
-        roster.add(record(2, 1, 1), 0);
+    void who_was_away_for_ten_seconds_is_relayed_again_and_after_thirty_forgotten() {
+        put(1, record(1, 1, "{}", 0, 2));
+        put(1, record(2, 1, "{}", 1));
         seen(true, 0);
+        relayed.clear();
         seen(false, 1_000);
         seen(true, 10_000);
-        assertThat(back).isEmpty();
+        assertThat(relayed).isEmpty();
         seen(false, 20_000);
         assertThat(seen(true, 30_000)).containsExactly(1, 2);
-        assertThat(back).containsExactly(PresenceCodecTest.key(1), PresenceCodecTest.key(2));
+        assertThat(relayed).containsExactly(1, 2);
         seen(false, 40_000);
-        roster.forget(69_999);
-        assertThat(roster.hasGone()).isTrue();
-        roster.forget(70_000);
-        assertThat(roster.isEmpty()).isTrue();
+        roster.expire(69_999);
+        assertThat(roster.hasUnreachable()).isTrue();
+        roster.expire(70_000);
+        assertThat(roster.size()).isZero();
     }
 
     @Test
-    void peers_that_somebody_makes_up_do_not_fill_the_memory() {
-        String metadata = "{\"a\":\"" + "x".repeat(100_000) + "\"}";
-        int taken = 0;
-        for (int i = 0; i < 500; i++) {
-            byte[] key = PresenceCodecTest.key(1).bytes();
-            key[1] = (byte) i;
-            key[2] = (byte) (i >> 8);
-            PeerRecord made = new PeerRecord(
-                    PeerKey.of(key), new Version(1, 1), new PeerDescription("", "", "", metadata), false, List.of());
-            taken += roster.add(PresenceCodecTest.signed(made), 0) ? 1 : 0;
+    void unreachable_invented_peers_displace_nobody_and_are_not_relayed() {
+        roster.setNeighbour(key(9), "tcp", 0);
+        put(1, record(2, 1, LARGE, 1)); // waits for the record of peer 1
+        for (int invented = 100; invented < 600; invented++) {
+            put(9, record(invented, 1, LARGE, 9));
+            assertThat(roster.size()).isLessThan(170);
         }
-        assertThat(taken).isBetween(60, 85);
-        roster.look(false, List.of(), 0, back::add);
-        roster.forget(30_000);
-        assertThat(roster.add(record(1, 1), 30_000)).isTrue();
+        put(1, record(1, 1, LARGE, 0, 2));
+
+        assertThat(seen(true, 0)).containsExactly(1, 2, 9);
+        assertThat(relayed).containsExactly(1, 2);
+    }
+
+    @Test
+    void peers_invented_behind_a_distant_peer_displace_only_each_other() {
+        seen(true, 0);
+        put(1, record(1, 1, LARGE, 0, 2, 3, 4));
+        put(
+                1,
+                record(
+                        2,
+                        1,
+                        LARGE,
+                        IntStream.concat(IntStream.of(1), IntStream.range(100, 600))
+                                .toArray()));
+        put(1, record(3, 1, LARGE, 1, 5));
+        put(1, record(5, 1, LARGE, 3, 6));
+        for (int invented = 100; invented < 600; invented++) {
+            put(1, record(invented, 1, LARGE, 2));
+            assertThat(roster.size()).isLessThan(170);
+        }
+        put(1, record(4, 1, LARGE, 1));
+        put(1, record(6, 1, LARGE, 5));
+
+        assertThat(seen(true, 0)).startsWith(1, 2, 3, 4, 5, 6);
     }
 }

@@ -64,6 +64,11 @@ class RemoteQueriesTest {
         }
 
         @Override
+        public boolean supportsRouting() {
+            return false;
+        }
+
+        @Override
         public boolean usesLogins() {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -148,7 +149,7 @@ public final class CertificateAuthority {
         return PeerKey.of(PublicPoint.of((ECPublicKey) certificate.getPublicKey()));
     }
 
-    /** Signs a revocation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for {@link #publicKey}. */
+    /** Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for {@link #publicKey}. */
     public byte[] sign(byte[] message) {
         try {
             Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
@@ -186,7 +187,13 @@ public final class CertificateAuthority {
                     .addExtension(
                             new ASN1ObjectIdentifier(PeerCredential.GRANT_HASH_OID),
                             false,
-                            new DEROctetString(Sha256.digest().digest(encoded)));
+                            new DEROctetString(Sha256.digest().digest(encoded)))
+                    .addExtension(
+                            new ASN1ObjectIdentifier(PeerCredential.ATTESTATION_OID),
+                            false,
+                            new DEROctetString(Attestation.sign(peer, grant, this::sign)
+                                    .signature()
+                                    .bytes()));
             return new PeerCredential(signed(builder, privateKey), grant, certificate);
         } catch (IOException | GeneralSecurityException e) {
             throw failed("issue a certificate for " + peer, e);

@@ -1,7 +1,9 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Signatures;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
@@ -22,16 +24,27 @@ public record PeerCredential(X509Certificate certificate, Grant grant, X509Certi
     /** The certificate extension with the hash of the grant. It is in the arc of UUIDs, which needs no registration. */
     static final String GRANT_HASH_OID = "2.25.180946327405512398174302951162733480917";
 
+    /** The certificate extension with the signature of the grant's {@link Attestation}. */
+    static final String ATTESTATION_OID = GRANT_HASH_OID + ".1";
+
     /** The JDK returns the extension as an octet string that wraps another, each behind a tag and a length. */
-    private static final int HASH_OFFSET = 4;
+    private static final int CONTENT_OFFSET = 4;
 
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
         byte[] extension = certificate.getExtensionValue(GRANT_HASH_OID);
         byte[] hash = Sha256.digest().digest(encodedGrant);
         return extension != null
-                && extension.length == HASH_OFFSET + hash.length
-                && Arrays.equals(extension, HASH_OFFSET, extension.length, hash, 0, hash.length);
+                && extension.length == CONTENT_OFFSET + hash.length
+                && Arrays.equals(extension, CONTENT_OFFSET, extension.length, hash, 0, hash.length);
+    }
+
+    /** Null if the certificate is from a server that issues none. */
+    public @Nullable Attestation attestation() {
+        byte[] extension = certificate.getExtensionValue(ATTESTATION_OID);
+        return extension == null || extension.length != CONTENT_OFFSET + Signatures.BYTES
+                ? null
+                : Attestation.of(grant, Arrays.copyOfRange(extension, CONTENT_OFFSET, extension.length));
     }
 
     /** The key that signs the server's revocations. */

@@ -19,10 +19,7 @@ public final class PresenceHandler {
     private PresenceHandler() {}
 
     public static void send(Exchange exchange) {
-        // Names and metadata of devices belong to no document, so permissions cannot select among them.
-        if (!exchange.principal().permissions().readsEverything()) {
-            exchange.principal().requireUnrestricted();
-        }
+        MeshHandler.requireAccess(exchange.principal());
         OpenDatabase database = exchange.database().open();
         PresenceGraph mesh = database.mesh().graph();
         Peer local = new Peer(
@@ -30,7 +27,7 @@ public final class PresenceHandler {
                 database.mesh().description(),
                 database.sync().ownIdentityMetadata(),
                 mesh.hasServer(),
-                mesh.connections());
+                database.options().server() ? List.of() : mesh.connections());
         List<Peer> remote = database.options().server()
                 ? devices(database)
                 : PresenceJson.others(mesh, database.sync().identityMetadata());

@@ -61,6 +61,11 @@ public record RemotePeer(
         return has(Message.Hello.LOGINS);
     }
 
+    /** Whether it relays circuits and, if it is a server, accepts reports of the mesh. */
+    public boolean supportsRouting() {
+        return has(Message.Hello.ROUTING);
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

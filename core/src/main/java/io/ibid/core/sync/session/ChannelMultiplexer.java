@@ -90,6 +90,11 @@ final class ChannelMultiplexer {
         }
 
         @Override
+        public boolean supportsRouting() {
+            return peer.supportsRouting();
+        }
+
+        @Override
         public boolean isDialler() {
             return session.link().isDialler();
         }

@@ -68,6 +68,8 @@ public sealed interface Message {
         public static final long RESURRECTS = 128;
         /** The peer has a login or issues them. It exchanges revocations, and vouches for references to attachments. */
         public static final long LOGINS = 256;
+        /** The peer relays circuits. A server accepts the presence records of its devices. */
+        public static final long ROUTING = 512;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

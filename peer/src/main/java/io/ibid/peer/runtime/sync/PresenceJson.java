@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.sync;
 
+import io.ibid.core.auth.Attestation;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
@@ -32,16 +33,25 @@ public final class PresenceJson {
 
     private PresenceJson() {}
 
-    /** The remote peers of a mesh. */
+    /**
+     * The remote peers of a mesh.
+     *
+     * @param identityMetadata what the links have proved about their peers; the others are shown with their attestations
+     */
     public static List<Peer> others(PresenceGraph mesh, Function<PeerKey, Value.Struct> identityMetadata) {
         return mesh.others().stream()
                 .map(member -> new Peer(
                         member.key().toString(),
                         member.description(),
-                        identityMetadata.apply(member.key()),
+                        identityMetadata(member, identityMetadata.apply(member.key())),
                         member.hasServer(),
                         member.connections()))
                 .toList();
+    }
+
+    private static Value.Struct identityMetadata(PresenceGraph.Member member, Value.Struct provedByLink) {
+        Attestation attested = member.identityAt(System.currentTimeMillis());
+        return attested == null || provedByLink.size() > 0 ? provedByLink : attested.metadata();
     }
 
     public static String graph(Peer local, List<Peer> remote) {
@@ -84,7 +94,7 @@ public final class PresenceJson {
     }
 
     /** A remote peer may send any text as its metadata. */
-    private static Value.Struct metadata(String json) {
+    static Value.Struct metadata(String json) {
         try {
             return !json.isEmpty() && Json.parse(json) instanceof Value.Struct object ? object : Value.Struct.EMPTY;
         } catch (MalformedException notJson) {

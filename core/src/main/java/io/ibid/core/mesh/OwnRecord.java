@@ -1,0 +1,96 @@
+package io.ibid.core.mesh;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
+import io.ibid.core.env.Signatures;
+import io.ibid.core.env.Timers;
+import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** This peer's own presence record: signs a new version after a change, at most once a second. Loop only. */
+final class OwnRecord {
+    private static final Logger log = Logs.of(OwnRecord.class);
+
+    private final Clock clock;
+    private final Timers timers;
+    private final Offload offload;
+    private final Signatures signatures;
+    private final Function<Version, PeerRecord> current;
+    private final Runnable onSigned;
+    private @Nullable SignedRecord signed;
+    private long epoch;
+    private long signedAtMs;
+    /** Also true while a record is being signed, so that records are signed in the order of their versions. */
+    private boolean isScheduled;
+
+    /** @param current describes this peer as it is now */
+    OwnRecord(Env env, Offload offload, Function<Version, PeerRecord> current, Runnable onSigned) {
+        this.clock = env.clock();
+        this.timers = env.timers();
+        this.offload = offload;
+        this.signatures = env.signatures();
+        this.current = current;
+        this.onSigned = onSigned;
+        this.epoch = clock.wallMs();
+        this.signedAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
+    }
+
+    /** Null until the first record of this epoch is signed. */
+    @Nullable
+    SignedRecord signed() {
+        return signed;
+    }
+
+    boolean isOlderThan(Version version) {
+        return version.isAfter(
+                signed == null ? new Version(epoch, -1) : signed.record().version());
+    }
+
+    /** Begins an epoch after that of a newer record, which an earlier run of this peer wrote with a clock that was ahead. */
+    void supersede(Version newer) {
+        if (newer.epoch() < Long.MAX_VALUE) {
+            epoch = newer.epoch() + 1;
+            signed = null;
+        }
+    }
+
+    /** The record may have changed. */
+    void scheduleUpdate() {
+        if (!isScheduled) {
+            isScheduled = true;
+            long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
+                    - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - signedAtMs);
+            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::update);
+        }
+    }
+
+    private void update() {
+        PeerRecord before = signed == null ? null : signed.record();
+        PeerRecord now = current.apply(
+                new Version(epoch, before == null ? 0 : before.version().sequence() + 1));
+        if (before != null && now.saysSame(before)) {
+            isScheduled = false;
+            return;
+        }
+        SignedRecord[] result = new SignedRecord[1];
+        // The first signature of a process takes long.
+        offload.run(() -> result[0] = SignedRecord.of(now, signatures), failure -> {
+            isScheduled = false;
+            signedAtMs = clock.monotonicMs();
+            if (failure != null) {
+                log.error("Cannot announce this peer to the mesh: signing its presence record failed", failure);
+                return;
+            }
+            if (now.version().epoch() == epoch) {
+                signed = result[0];
+                onSigned.run();
+            }
+            scheduleUpdate(); // for changes made meanwhile
+        });
+    }
+}

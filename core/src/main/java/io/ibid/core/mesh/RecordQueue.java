@@ -1,0 +1,77 @@
+package io.ibid.core.mesh;
+
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.value.ByteWriter;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that are still to be sent on one link. It holds their owners and looks each record up when the link has room, so a slow or
+ * half-open link costs one entry per known peer, however often the records change. Loop only.
+ */
+final class RecordQueue {
+    private final ChannelLink link;
+    private final Function<PeerKey, @Nullable SignedRecord> records;
+    private SequencedSet<PeerKey> owners = new LinkedHashSet<>();
+    /** At most this much of what the link has queued is presence. */
+    private long queuedBytes;
+
+    private boolean isWaitingForLink;
+
+    RecordQueue(ChannelLink link, Function<PeerKey, @Nullable SignedRecord> records) {
+        this.link = link;
+        this.records = records;
+    }
+
+    void add(PeerKey owner) {
+        owners.add(owner);
+    }
+
+    void remove(PeerKey owner) {
+        owners.remove(owner);
+    }
+
+    /** Sends as much as the link has room for, and the rest as it drains. */
+    void flush() {
+        if (owners.isEmpty()) {
+            return;
+        }
+        while (!owners.isEmpty() && hasRoom()) {
+            sendFrame();
+        }
+        isWaitingForLink = !owners.isEmpty();
+        if (!isWaitingForLink) {
+            owners = new LinkedHashSet<>(); // a hash table never shrinks
+        }
+    }
+
+    void drained() {
+        queuedBytes = 0;
+        if (isWaitingForLink) {
+            flush();
+        }
+    }
+
+    private boolean hasRoom() {
+        queuedBytes = Math.min(queuedBytes, link.queuedBytes());
+        return !ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(queuedBytes);
+    }
+
+    private void sendFrame() {
+        ByteWriter frame = PresenceCodec.frame();
+        while (!owners.isEmpty() && !ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(frame.size())) {
+            SignedRecord record = records.apply(owners.removeFirst());
+            if (record != null) {
+                PresenceCodec.append(frame, new PresenceMessage.News(record));
+            }
+        }
+        if (!PresenceCodec.isEmpty(frame)) {
+            queuedBytes += frame.size();
+            link.send(frame.toByteArray());
+        }
+    }
+}
