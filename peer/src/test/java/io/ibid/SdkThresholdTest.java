@@ -7,6 +7,7 @@ import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
@@ -23,6 +24,8 @@ import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.logging.LogCollection;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
@@ -320,8 +323,20 @@ class SdkThresholdTest {
                     .containsExactly(51, 52);
             assertThat(exportedNumbers(production.with(LOG_EXPORT_TAIL_BYTES, twoLines - 1)))
                     .containsExactly(52);
+            assertThat(latestMessages(production)).containsExactly("line 50", "line 51", "line 52");
+            assertThat(latestMessages(production.with(LOG_COLLECTION_BYTES, twoLines)))
+                    .containsExactly("line 51", "line 52");
+            assertThat(latestMessages(production.with(LOG_COLLECTION_BYTES, twoLines - 1)))
+                    .containsExactly("line 52");
         } finally {
             LogRouter.INSTANCE.close(folder);
+        }
+    }
+
+    private static List<String> latestMessages(Tuning tuning) {
+        try (Tuning.Scope scope = tuning.install()) {
+            return new LogCollection()
+                    .rows().stream().map(row -> ((Value.Text) row.get("message")).value()).toList();
         }
     }
 

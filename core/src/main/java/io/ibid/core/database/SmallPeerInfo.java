@@ -19,6 +19,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.core.auth.Grant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -107,8 +108,9 @@ public final class SmallPeerInfo {
             long seconds = database.parameters().current().get(Catalogue.SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS);
             next = env.timers().after(seconds * 1_000, this::write);
             List<Connection> connections = presence.graph().connections();
+            Grant grant = database.sync().access().login().grant();
             Value.Struct[] document = new Value.Struct[1];
-            env.offload().run(() -> document[0] = document(now, connections), failure -> {
+            env.offload().run(() -> document[0] = document(now, connections, grant), failure -> {
                 if (failure == null) {
                     write(document[0]);
                 } else {
@@ -144,13 +146,13 @@ public final class SmallPeerInfo {
     }
 
     /** Any thread. Walks over the files of the database. */
-    private Value.Struct document(Told now, List<Connection> connections) {
+    private Value.Struct document(Told now, List<Connection> connections, Grant grant) {
         try (Published snapshot = database.published()) {
-            return document(snapshot.source(database.settings().reading()), now, connections);
+            return document(snapshot.source(database.settings().reading()), now, connections, grant);
         }
     }
 
-    private Value.Struct document(Source source, Told now, List<Connection> connections) {
+    private Value.Struct document(Source source, Told now, List<Connection> connections, Grant grant) {
         SortedMap<String, Value> figures = new TreeMap<>();
         for (Value.Struct row : rows(source, "system_info")) {
             if (row.get("key") instanceof Value.Text(String key)) {
@@ -172,6 +174,8 @@ public final class SmallPeerInfo {
                 .put("device_disk_usage", diskUsage(figures))
                 .put("store", documents(figures))
                 .put("local_subscriptions", subscriptions(source))
+                .put("permissions", grant.permissions().toValue())
+                .put("recent_errors", figures.getOrDefault("recent_errors", Value.Array.EMPTY))
                 .put("peer_metadata", Json.parse(self.metadata()))
                 .put("identity_service_metadata", Value.Struct.EMPTY)
                 .put("metadata", Json.parse(now.metadata()))

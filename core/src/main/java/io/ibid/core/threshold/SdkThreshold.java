@@ -26,6 +26,8 @@ public enum SdkThreshold implements Threshold {
     LOG_EXPORT_BYTES(Range.limit(16 << 20)),
     /** Size of the growing file in an export of the log, before compression; older lines are left out. */
     LOG_EXPORT_TAIL_BYTES(Range.limit(64 << 20)),
+    /** Size of the end of the growing log file that {@code system:logs} shows. */
+    LOG_COLLECTION_BYTES(Range.limit(256 << 10)),
     /** Lines that wait for the application's log callback; further ones do not reach it. */
     LOG_CALLBACK_QUEUE_LINES(Range.limit(10_000)),
     /** Statements whose warnings are remembered as logged; beyond it all are logged again. */

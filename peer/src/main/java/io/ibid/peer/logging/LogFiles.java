@@ -1,5 +1,6 @@
 package io.ibid.peer.logging;
 
+import static io.ibid.core.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
@@ -170,15 +171,35 @@ final class LogFiles implements AutoCloseable {
     /** Compresses the whole lines within the last {@code LOG_EXPORT_TAIL_BYTES} of a file that is larger than that. */
     private static void exportTail(Path file, OutputStream target) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            in.skipNBytes(Files.size(file) - LOG_EXPORT_TAIL_BYTES.value() - 1);
-            int skipped;
-            do {
-                skipped = in.read();
-            } while (skipped >= 0 && skipped != '\n');
+            skipToLineAfter(in, Files.size(file) - LOG_EXPORT_TAIL_BYTES.value());
             GZIPOutputStream compressed = new GZIPOutputStream(target);
             in.transferTo(compressed);
             compressed.finish();
         }
+    }
+
+    /** The whole lines within the last {@code LOG_COLLECTION_BYTES} of the growing file. */
+    synchronized List<String> latestLines() throws IOException {
+        Path current = folder.resolve(CURRENT);
+        if (!Files.exists(current)) {
+            return List.of();
+        }
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(current))) {
+            long size = Files.size(current);
+            if (LOG_COLLECTION_BYTES.isExceededBy(size)) {
+                skipToLineAfter(in, size - LOG_COLLECTION_BYTES.value());
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+    }
+
+    /** Skips to the first line that begins at or after a positive offset. */
+    private static void skipToLineAfter(InputStream in, long offset) throws IOException {
+        in.skipNBytes(offset - 1);
+        int skipped;
+        do {
+            skipped = in.read();
+        } while (skipped >= 0 && skipped != '\n');
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -192,6 +193,12 @@ public final class LogRouter implements Logs.Sink {
             export(out);
         }
         return Files.size(target);
+    }
+
+    /** The end of the log as JSON lines, the oldest first; none unless the log {@link #isKept is kept}. */
+    List<String> latestLines() throws IOException {
+        LogFiles open = current;
+        return open == null ? List.of() : open.latestLines();
     }
 
     /** As {@link #export(Path)}, to a stream that stays open. Writes nothing unless the log {@link #isKept is kept}. */

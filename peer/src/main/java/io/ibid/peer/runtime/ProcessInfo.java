@@ -5,6 +5,7 @@ import io.ibid.core.database.requests.Requests;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
+import io.ibid.peer.logging.LogCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,7 @@ final class ProcessInfo {
     /** Lets statements read it. */
     void register() {
         database.store().register(new ComputedCollection("vitals", this::vitals));
+        database.store().register(new LogCollection());
         database.store().register(new ComputedCollection("metrics", this::metrics));
         database.store().register(new ComputedCollection("transports_info", this::transports));
     }

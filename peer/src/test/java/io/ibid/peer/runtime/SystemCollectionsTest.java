@@ -79,6 +79,19 @@ class SystemCollectionsTest {
     }
 
     @Test
+    void only_an_administrator_or_a_remote_query_reads_the_log_of_a_device() {
+        reopen(false, new TreeMap<>());
+        String count = "SELECT COUNT(*) FROM system:logs";
+        assertThat(rows(count, Caller.HTTP_ADMIN)).hasSize(1);
+        assertThat(rows(count, Caller.SERVER)).hasSize(1);
+        assertThat(refused(count, Caller.HTTP_READONLY)).contains("role admin");
+        assertThat(refused(count, Caller.HTTP_READWRITE)).contains("role admin");
+
+        reopen(true, new TreeMap<>());
+        assertThat(refused(count, Caller.HTTP_ADMIN)).contains("not available on a server");
+    }
+
+    @Test
     void vitals_are_one_row() {
         run("SELECT 1");
         Value.Struct row = rows("SELECT * FROM system:vitals", Caller.SDK).getFirst();

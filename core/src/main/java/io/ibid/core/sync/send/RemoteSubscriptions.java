@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import io.ibid.core.store.record.DocumentKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,6 +26,9 @@ final class RemoteSubscriptions {
 
     /** By ascending id. */
     private List<RemoteSubscription> all = List.of();
+
+    /** The application's queries among {@link #all}. Kept as a list, because each refresh of the status reads it. */
+    private List<SubscriptionQuery> queries = List.of();
 
     private long revision;
 
@@ -70,6 +75,14 @@ final class RemoteSubscriptions {
             }
         }
         all = List.copyOf(byId.values());
+        queries = all.stream()
+                .flatMap(subscription -> Stream.ofNullable(subscription.query()))
+                .filter(query -> !query.collection().equals(DocumentKey.SMALL_PEER_INFO))
+                .toList();
+    }
+
+    List<SubscriptionQuery> queries() {
+        return queries;
     }
 
     private RemoteSubscription create(Message.Query added, Published snapshot) {

@@ -19,6 +19,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
+import io.ibid.core.query.SubscriptionQuery;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -487,6 +488,11 @@ public final class Sender {
     }
 
     // ---- status
+
+    /** What the remote peer's application subscribes to. Empty for a server, which subscribes to everything without a query. */
+    public List<SubscriptionQuery> queries() {
+        return subscriptions.queries();
+    }
 
     /** The scan position of each lane that has subscriptions. */
     public List<BacklogEstimate.Position> positions() {

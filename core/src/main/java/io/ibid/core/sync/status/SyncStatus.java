@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Publishes the state of sync as system collections. A moment after something has changed, it copies the state of peers, sessions and
@@ -39,6 +40,7 @@ public final class SyncStatus {
             List<PeerStatus> peers,
             List<AddressStatus> addresses,
             List<SubscriptionStatus> subscriptions,
+            List<PeerAccess> access,
             SortedMap<String, Long> causalGaps,
             SyncTotals totals) {}
 
@@ -55,7 +57,7 @@ public final class SyncStatus {
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
     private volatile Snapshot snapshot =
-            new Snapshot(List.of(), List.of(), List.of(), Collections.emptySortedMap(), SyncTotals.NONE);
+            new Snapshot(List.of(), List.of(), List.of(), List.of(), Collections.emptySortedMap(), SyncTotals.NONE);
     private volatile boolean usesMilliseconds;
 
     /** @param statements the options with which inserted subscriptions are parsed */
@@ -94,8 +96,14 @@ public final class SyncStatus {
                 host.subscriptions().queries().stream()
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
+                Stream.concat(Stream.of(ownAccess()), open.values().stream().map(PeerAccess::of)).toList(),
                 Collections.unmodifiableSortedMap(gaps),
                 SyncTotals.of(host.peers().traffic(), connections.all()));
+    }
+
+    private PeerAccess ownAccess() {
+        return new PeerAccess(
+                host.config().peerKey(), true, host.access().login().grant(), host.subscriptions().queries());
     }
 
     /** Sets the unit of the times in {@code system:data_sync_info}: milliseconds, or else seconds. */
@@ -120,6 +128,7 @@ public final class SyncStatus {
         return List.of(
                 new ReadOnlyCollection("data_sync_info", this::dataSyncInfoRows),
                 new ReadOnlyCollection("sync_peers", this::peerRows),
+                new ReadOnlyCollection("peer_access", this::accessRows),
                 new ReadOnlyCollection("authors", this::authorRows),
                 subscriptions,
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
@@ -135,6 +144,10 @@ public final class SyncStatus {
         return snapshot.peers().stream()
                 .map(peer -> peer.dataSyncInfoRow(inMilliseconds))
                 .toList();
+    }
+
+    private List<Value.Struct> accessRows() {
+        return snapshot.access().stream().map(PeerAccess::row).toList();
     }
 
     private List<Value.Struct> peerRows() {

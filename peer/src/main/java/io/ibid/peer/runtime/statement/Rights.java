@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.peer.logging.LogCollection;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementKind;
@@ -41,6 +42,14 @@ public record Rights(boolean server, boolean inMemory) {
                 && statement.systemCollections().contains(SUBSCRIPTIONS)
                 && (caller == Caller.HTTP_READWRITE || caller == Caller.HTTP_READONLY)) {
             throw statement.refusal("changing this peer's subscriptions needs a key of the role admin");
+        }
+        if (statement.systemCollections().contains(LogCollection.NAME)) {
+            if (server) {
+                throw statement.refusal("system:logs is not available on a server, which logs to stderr");
+            }
+            if (caller == Caller.HTTP_READWRITE || caller == Caller.HTTP_READONLY) {
+                throw statement.refusal("system:logs needs a key of the role admin");
+            }
         }
         if (statement.isForServers() && !server) {
             throw statement.refusal("TOMBSTONE FROM is a statement of the Big Peer; use DELETE FROM");

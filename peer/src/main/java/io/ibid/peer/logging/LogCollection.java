@@ -1,0 +1,54 @@
+package io.ibid.peer.logging;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code system:logs}: the latest lines of this process's log, the oldest first. It is empty if no log files are kept. Any thread. */
+public final class LogCollection implements SystemCollection {
+    public static final String NAME = "logs";
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        List<Value.Struct> rows = new ArrayList<>();
+        try {
+            for (String line : LogRouter.INSTANCE.latestLines()) {
+                rows.add(row(rows.size(), line));
+            }
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, "cannot read the log for system:logs: " + e, e);
+        }
+        return rows;
+    }
+
+    private static Value.Struct row(int position, String line) {
+        Value.Struct.Builder row = Value.Struct.builder().put("_id", Value.of("%06d".formatted(position)));
+        Value.Struct fields = parse(line);
+        for (int i = 0; i < fields.size(); i++) {
+            row.put(fields.name(i), fields.value(i));
+        }
+        return row.build();
+    }
+
+    private static Value.Struct parse(String line) {
+        try {
+            if (Json.parse(line) instanceof Value.Struct fields) {
+                return fields;
+            }
+        } catch (MalformedException tornByACrash) {
+            // Shown as it is, below.
+        }
+        return Value.Struct.builder().put("message", Value.of(line)).build();
+    }
+}
