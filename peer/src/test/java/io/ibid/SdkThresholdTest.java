@@ -5,9 +5,9 @@ import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static io.ibid.core.threshold.SdkThreshold.CLOSE_WORKERS_MS;
 import static io.ibid.core.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
+import static io.ibid.core.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_BYTES;
-import static io.ibid.core.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
 import static io.ibid.core.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
@@ -22,10 +22,10 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.SdkThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
-import io.ibid.peer.logging.LogCollection;
-import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
@@ -336,7 +336,9 @@ class SdkThresholdTest {
     private static List<String> latestMessages(Tuning tuning) {
         try (Tuning.Scope scope = tuning.install()) {
             return new LogCollection()
-                    .rows().stream().map(row -> ((Value.Text) row.get("message")).value()).toList();
+                    .rows().stream()
+                            .map(row -> ((Value.Text) row.get("message")).value())
+                            .toList();
         }
     }
 

@@ -91,6 +91,7 @@ final class Features {
             addSync();
         }
         addAdministration();
+        options.extraRoutes().forEach(routes::add);
         addFilters();
     }
 

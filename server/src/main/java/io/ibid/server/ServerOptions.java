@@ -3,6 +3,7 @@ package io.ibid.server;
 import io.ibid.server.auth.IdentityProvider;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.http.Limits;
+import io.ibid.server.routing.Route;
 import io.ibid.server.tls.TlsChoice;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -22,6 +23,7 @@ public final class ServerOptions {
     private boolean acceptsDevices = true;
     private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
+    private List<Route> extraRoutes = List.of();
     private InstantSource clock = InstantSource.system();
 
     /** @param port 0 for any free one */
@@ -122,6 +124,16 @@ public final class ServerOptions {
 
     public ServerOptions developmentToken(@Nullable String token) {
         developmentToken = token;
+        return this;
+    }
+
+    /** Routes of the program that starts the server, such as the demo's. They pass the same filters as the server's own. */
+    public List<Route> extraRoutes() {
+        return extraRoutes;
+    }
+
+    public ServerOptions extraRoutes(List<Route> routes) {
+        extraRoutes = List.copyOf(routes);
         return this;
     }
 

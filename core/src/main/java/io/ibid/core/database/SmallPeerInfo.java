@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
@@ -19,7 +20,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.core.auth.Grant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.shared.QueryTable;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import io.ibid.core.store.record.DocumentKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
@@ -19,7 +20,6 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
-import io.ibid.core.query.SubscriptionQuery;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

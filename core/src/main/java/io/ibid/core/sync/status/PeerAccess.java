@@ -16,7 +16,8 @@ record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQu
     /** The remote peer of an open session. */
     static PeerAccess of(Session session) {
         RemotePeer remote = Objects.requireNonNull(session.remote());
-        return new PeerAccess(remote.peerKey(), false, remote.grant(), session.sender().queries());
+        return new PeerAccess(
+                remote.peerKey(), false, remote.grant(), session.sender().queries());
     }
 
     Value.Struct row() {
@@ -26,7 +27,10 @@ record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQu
                 .put("user_id", grant.userId().isEmpty() ? Value.NULL : Value.of(grant.userId()))
                 .put("expires_at", expiry())
                 .put("permissions", grant.permissions().toValue())
-                .put("subscriptions", new Value.Array(subscriptions.stream().map(PeerAccess::describe).toList()))
+                .put(
+                        "subscriptions",
+                        new Value.Array(
+                                subscriptions.stream().map(PeerAccess::describe).toList()))
                 .build();
     }
 

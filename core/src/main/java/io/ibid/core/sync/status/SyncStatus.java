@@ -96,14 +96,18 @@ public final class SyncStatus {
                 host.subscriptions().queries().stream()
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
-                Stream.concat(Stream.of(ownAccess()), open.values().stream().map(PeerAccess::of)).toList(),
+                Stream.concat(Stream.of(ownAccess()), open.values().stream().map(PeerAccess::of))
+                        .toList(),
                 Collections.unmodifiableSortedMap(gaps),
                 SyncTotals.of(host.peers().traffic(), connections.all()));
     }
 
     private PeerAccess ownAccess() {
         return new PeerAccess(
-                host.config().peerKey(), true, host.access().login().grant(), host.subscriptions().queries());
+                host.config().peerKey(),
+                true,
+                host.access().login().grant(),
+                host.subscriptions().queries());
     }
 
     /** Sets the unit of the times in {@code system:data_sync_info}: milliseconds, or else seconds. */

@@ -1,10 +1,10 @@
 package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.peer.logging.LogCollection;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementKind;
+import io.ibid.peer.logging.LogCollection;
 
 /**
  * Which statements are served to whom, here.
