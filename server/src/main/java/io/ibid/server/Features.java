@@ -16,6 +16,7 @@ import io.ibid.server.admin.Readiness;
 import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.LegacyHandler;
+import io.ibid.server.api.MeshHandler;
 import io.ibid.server.api.ObserveHandler;
 import io.ibid.server.api.OpenApiHandler;
 import io.ibid.server.api.PresenceHandler;
@@ -150,6 +151,7 @@ final class Features {
             routes.add(Route.database(GET, prefix + "/attachments/{id}", Role.READ, attachments::send));
         }
         routes.add(Route.database(GET, "/presence", Role.READ, PresenceHandler::send));
+        routes.add(Route.database(GET, "/api/v5/mesh", Role.READ, MeshHandler::send));
     }
 
     private void addSync() {

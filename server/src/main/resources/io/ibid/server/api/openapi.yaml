@@ -366,6 +366,17 @@ paths:
         '200': {description: The presence graph., content: {application/json: {schema: {$ref: '#/components/schemas/Presence'}}}}
         <<: *errors
 
+  /api/v5/mesh:
+    get:
+      operationId: getMesh
+      tags: [devices]
+      summary: Describe all known peers and the links between them
+      description: The credential must be allowed to read all documents.
+      x-role: read
+      responses:
+        '200': {description: The mesh as this server or peer sees it., content: {application/json: {schema: {$ref: '#/components/schemas/Mesh'}}}}
+        <<: *errors
+
   /api/v5/sync/remote_execute:
     post: &remoteExecute
       operationId: remoteExecute
@@ -871,6 +882,44 @@ components:
       type: object
       required: [id, peer1, peer2, connectionType]
       properties: {id: {type: string}, peer1: {type: string}, peer2: {type: string}, connectionType: {type: string, example: WebSocket}}
+    Mesh:
+      type: object
+      required: [self, nodes, links]
+      properties:
+        self: {type: string, description: The peer key of the node that responds.}
+        nodes: {type: array, items: {$ref: '#/components/schemas/MeshNode'}}
+        links: {type: array, items: {$ref: '#/components/schemas/MeshLink'}}
+    MeshNode:
+      type: object
+      required: [peerKey, role, status, deviceName, os, version, hops, serverHops, syncGroup, userID, peerMetadata, identityServiceMetadata, lastReportedAt, sync]
+      properties:
+        peerKey: {type: string}
+        role: {type: string, enum: [server, device]}
+        status: {type: string, enum: [self, connected, relayed, offline]}
+        deviceName: {type: string, nullable: true}
+        os: {type: string, nullable: true}
+        version: {type: string, nullable: true}
+        hops: {type: integer, nullable: true, description: Links between the responding node and this one; null if it is offline.}
+        serverHops: {type: integer, nullable: true, description: Links between this node and the nearest server; null if it reaches none.}
+        syncGroup: {type: integer, format: int64, nullable: true}
+        userID: {type: string, nullable: true, description: Who has logged in on the device. Verified.}
+        peerMetadata: *object
+        identityServiceMetadata: *object
+        lastReportedAt: {type: string, nullable: true, description: When the device last wrote its small peer info.}
+        sync: {type: object, nullable: true, additionalProperties: true, description: 'Its row of `system:sync_peers`, if it has synced directly with the responding node.'}
+    MeshLink:
+      type: object
+      description: A live link. Only those of the responding node have `sent`, `received` and `lag`, and that node is then `from`.
+      required: [id, from, to, transport, connectionType]
+      properties:
+        id: {type: string}
+        from: {type: string}
+        to: {type: string}
+        transport: {type: string, example: tls}
+        connectionType: {type: string, example: AccessPoint}
+        sent: *int64
+        received: *int64
+        lag: {type: object, required: [commits], properties: {commits: *int64, documents: *int64, bytes: *int64}}
     RemoteResult:
       type: object
       required: [result, error]
