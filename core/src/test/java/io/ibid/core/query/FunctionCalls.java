@@ -44,6 +44,7 @@ final class FunctionCalls {
             json_type T X
             serialize_json T X
             deserialize_json X J
+            base64_decode X T
             coalesce X X X*
             ifmissingornull X X X*
             ifmissing X X X*

@@ -111,6 +111,7 @@ final class NaiveFunctions {
                                 : type.equals("integer") || type.equals("float") ? "number" : type);
             }
             case "serialize_json" -> Value.of(Json.write(arguments.getFirst()));
+            case "base64_decode" -> fromBase64(arguments.getFirst());
             case "deserialize_json" -> parsed(arguments.getFirst());
             case "array_contains", "array_contains_null", "array_length" -> ofArray(name, arguments);
             default -> name.startsWith("object_") ? ofObject(name, arguments) : chosen(name, arguments);
@@ -263,6 +264,21 @@ final class NaiveFunctions {
     }
 
     // ---- other types
+
+    private static Value fromBase64(Value value) {
+        if (!(value instanceof Value.Text(String text))
+                || !text.matches("([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}(==)?|[A-Za-z0-9+/]{3}=?)?")) {
+            return Value.MISSING;
+        }
+        String digits = text.replace("=", "");
+        byte[] bytes = new byte[digits.length() * 6 / 8];
+        for (int bit = 0; bit < bytes.length * 8; bit++) {
+            int digit =
+                    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".indexOf(digits.charAt(bit / 6));
+            bytes[bit / 8] |= (byte) (((digit >> (5 - bit % 6)) & 1) << (7 - bit % 8));
+        }
+        return new Value.Binary(bytes);
+    }
 
     private static Value parsed(Value json) {
         try {

@@ -3,6 +3,7 @@ package io.ibid.core.query.function;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import java.util.Base64;
 import java.util.List;
 
 /** The functions that ask for types and convert between values and their text. */
@@ -18,7 +19,8 @@ final class TypeFunctions {
                 Function.lenient("type", 1, 1, (a, in) -> Value.of(typeName(a[0]))),
                 Function.lenient("json_type", 1, 1, (a, in) -> Value.of(jsonTypeName(a[0]))),
                 Function.strict("serialize_json", 1, 1, (a, in) -> Value.of(Json.write(a[0]))),
-                Function.strict("deserialize_json", 1, 1, TypeFunctions::deserialized));
+                Function.strict("deserialize_json", 1, 1, TypeFunctions::deserialized),
+                Function.strict("base64_decode", 1, 1, TypeFunctions::base64Decoded));
     }
 
     static String typeName(Value value) {
@@ -40,6 +42,17 @@ final class TypeFunctions {
             return "number";
         }
         return Truth.isMissing(value) ? "null" : typeName(value);
+    }
+
+    private static Value base64Decoded(Value[] arguments, Invocation in) {
+        if (!(arguments[0] instanceof Value.Text(String base64))) {
+            return in.wrongType("base64_decode");
+        }
+        try {
+            return new Value.Binary(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException invalid) {
+            return in.wrongType("base64_decode");
+        }
     }
 
     private static Value deserialized(Value[] arguments, Invocation in) {
