@@ -59,6 +59,7 @@
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
     <jline>3.30.16</jline>
     <jmh>1.37</jmh>
+    <jmdns>3.6.5</jmdns>
     <jspecify>1.0.0</jspecify>
     <junit>6.1.3</junit>
     <logback>1.5.21</logback>
@@ -107,6 +108,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4}</version></dependency>
+      <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><version>${jmdns}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>
@@ -243,6 +245,10 @@
           <argLine>-Xmx${ibid.test.heap} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
           <excludedGroups>${ibid.tags.excluded} | alone</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
+          <!-- Tests, and the processes that they start, multicast only where they ask for it: on loopback, or in their own namespaces. -->
+          <environmentVariables>
+            <IBID_LAN_INTERFACES>none</IBID_LAN_INTERFACES>
+          </environmentVariables>
           <systemPropertyVariables>
             <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
           </systemPropertyVariables>

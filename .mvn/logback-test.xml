@@ -5,5 +5,7 @@
     <target>System.err</target>
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} - %msg%n</pattern></encoder>
   </appender>
+  <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
+  <logger name="javax.jmdns" level="OFF"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
+    <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->

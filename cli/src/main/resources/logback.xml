@@ -8,5 +8,7 @@
       <layout class="io.ibid.cli.logging.TextLayout"/>
     </encoder>
   </appender>
+  <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
+  <logger name="javax.jmdns" level="OFF"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

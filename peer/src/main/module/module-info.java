@@ -4,6 +4,7 @@ open module ibid.peer {
     requires com.fasterxml.jackson.databind;
     requires ibid.core;
     requires java.net.http;
+    requires javax.jmdns;
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.lz4.java;

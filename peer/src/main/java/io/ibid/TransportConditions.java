@@ -25,6 +25,13 @@ final class TransportConditions {
         conditions = Collections.unmodifiableMap(changed);
     }
 
+    /** As {@link #set}, but a transport that has never had a condition stays without one. */
+    synchronized void replace(DittoConditionSource source, DittoTransportCondition condition) {
+        if (conditions.containsKey(source)) {
+            set(source, condition);
+        }
+    }
+
     DittoAsyncCancellable observe(Ditto.TransportConditionListener listener) {
         Map<DittoConditionSource, DittoTransportCondition> told = new EnumMap<>(DittoConditionSource.class);
         return watches.watch(LOOK_MS, () -> conditions, now -> {

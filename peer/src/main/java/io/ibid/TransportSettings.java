@@ -3,8 +3,9 @@ package io.ibid;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.HttpOptions;
-import io.ibid.transports.DittoGlobalConfig;
+import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.transports.DittoHttpListenConfig;
+import io.ibid.transports.DittoLanConfig;
 import io.ibid.transports.DittoPeerToPeer;
 import io.ibid.transports.DittoTcpListenConfig;
 import io.ibid.transports.DittoTransportConfig;
@@ -27,6 +28,14 @@ final class TransportSettings {
     static List<String> listen(DittoTransportConfig config) {
         DittoTcpListenConfig tcp = config.getListen().getTcp();
         return tcp.isEnabled() ? List.of(tcp.getInterfaceIp() + ":" + tcp.getPort()) : List.of();
+    }
+
+    static LanMode lanMode(DittoTransportConfig config) {
+        DittoLanConfig lan = config.getPeerToPeer().getLan();
+        if (!lan.isEnabled()) {
+            return LanMode.OFF;
+        }
+        return lan.isMdnsEnabled() ? LanMode.MDNS : LanMode.LISTED_PEERS;
     }
 
     /** Null for plain HTTP. */
@@ -55,24 +64,21 @@ final class TransportSettings {
      *
      * @param server the URL that the instance was made for; null: none
      */
+    @SuppressWarnings("deprecation") // applications still set multicastEnabled
     static void warnOfInert(DittoTransportConfig config, @Nullable String server) {
-        DittoGlobalConfig global = config.getGlobal();
-        warn(global.getSyncGroup() != 0, "global.syncGroup");
-        warn(global.getRoutingHint() != 0, "global.routingHint");
-        if (server == null && isAlone(config) && TOLD.add("peerToPeer")) {
-            SdkLog.LOG.warn(
-                    "The setting peerToPeer has no effect in this version: peers are not discovered. To sync, add an address to"
-                            + " connect or enable a listener");
+        warn(config.getGlobal().getRoutingHint() != 0, "global.routingHint");
+        // These are on by default, so they are mentioned only when the peer has no other way to meet others.
+        if (server == null && lanMode(config) != LanMode.MDNS && hasNoAddress(config)) {
+            DittoPeerToPeer peerToPeer = config.getPeerToPeer();
+            DittoLanConfig lan = peerToPeer.getLan();
+            warn(peerToPeer.getBluetoothLe().isEnabled(), "peerToPeer.bluetoothLe");
+            warn(peerToPeer.getWifiAware().isEnabled(), "peerToPeer.wifiAware");
+            warn(lan.isEnabled() && lan.isMulticastEnabled(), "peerToPeer.lan.multicastEnabled");
         }
     }
 
-    /** Whether it counts on being found. */
-    private static boolean isAlone(DittoTransportConfig config) {
-        DittoPeerToPeer found = config.getPeerToPeer();
-        return (found.getLan().isEnabled()
-                        || found.getBluetoothLe().isEnabled()
-                        || found.getWifiAware().isEnabled())
-                && config.getConnect().getTcpServers().isEmpty()
+    private static boolean hasNoAddress(DittoTransportConfig config) {
+        return config.getConnect().getTcpServers().isEmpty()
                 && config.getConnect().getWebsocketUrls().isEmpty()
                 && !config.getListen().getTcp().isEnabled()
                 && !config.getListen().getHttp().isEnabled();
@@ -91,7 +97,9 @@ final class TransportSettings {
     static void warnOfStrangers(DittoConfig.Connect connect) {
         if (connect instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key == null && TOLD.add("strangers")) {
             SdkLog.LOG.warn(
-                    "Peers are not authenticated without a shared key, so they connect on loopback addresses only");
+                    "Peers are not authenticated without a shared key, so they connect on loopback addresses only and are not"
+                            + " discovered on the LAN. Create a key with ibid keygen FILE and pass its text to"
+                            + " DittoConfig.Builder.smallPeersOnlyConnect, or log in at a server");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
@@ -40,6 +41,23 @@ final class Transports {
         if (connect instanceof DittoConfig.Connect.Server) {
             database.sync().expectRemotePeer(true);
         }
+        database.sync().whenLanStateChanges(this::onLanStateChanged);
+    }
+
+    private void onLanStateChanged(LanStatus.State state) {
+        switch (state) {
+            case ON -> conditions.set(DittoConditionSource.Mdns, DittoTransportCondition.Ok);
+            case FAILED -> conditions.set(DittoConditionSource.Mdns, DittoTransportCondition.MdnsFailure);
+            case NO_INTERFACE ->
+                conditions.replace(DittoConditionSource.Mdns, DittoTransportCondition.TemporarilyUnavailable);
+            case STOPPED, DISABLED, NO_CREDENTIAL ->
+                conditions.replace(DittoConditionSource.Mdns, DittoTransportCondition.Unknown);
+        }
+    }
+
+    private void configureLan(DittoTransportConfig now) {
+        database.sync()
+                .configureLan(TransportSettings.lanMode(now), now.getGlobal().getSyncGroup());
     }
 
     /** The configuration has changed, whether or not sync is active. */
@@ -64,6 +82,7 @@ final class Transports {
         DittoTransportConfig now = config.get();
         TransportSettings.warnOfInert(now, server);
         TransportSettings.warnOfStrangers(connect);
+        configureLan(now);
         DittoConditionSource source = DittoConditionSource.WebSocket;
         try {
             serve(now.getListen().getHttp());
@@ -81,6 +100,7 @@ final class Transports {
     synchronized void change(@Nullable String server) {
         DittoTransportConfig now = config.get();
         TransportSettings.warnOfInert(now, server);
+        configureLan(now);
         conditions.set(DittoConditionSource.Tcp, DittoTransportCondition.Ok);
         try {
             serve(now.getListen().getHttp());

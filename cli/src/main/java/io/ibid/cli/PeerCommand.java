@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = {
             "  ./ibid peer --data ./phone --connect 127.0.0.1:4040 --subscribe \"SELECT * FROM cars\" \\",
-            "      --http 127.0.0.1:0 --api-key my-key-for-this-phone"
+            "      --http 127.0.0.1:0 --api-key my-key-for-this-phone",
+            "  ./ibid peer --data ./till --shared-key shop.pem --lan --subscribe \"SELECT * FROM orders\""
         })
 final class PeerCommand implements Callable<Integer> {
     @Mixin
@@ -48,6 +49,9 @@ final class PeerCommand implements Callable<Integer> {
             description =
                     "A peer's address or a server's URL (http, https, ws, wss) to connect to, retrying until it responds. Repeatable.")
     private List<String> connect = List.of();
+
+    @Mixin
+    private LanOptions lan = new LanOptions();
 
     @Mixin
     private DeviceLoginOptions logins = new DeviceLoginOptions();
@@ -117,10 +121,13 @@ final class PeerCommand implements Callable<Integer> {
             }
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
-        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null || !servers.isEmpty()));
+        boolean canAuthenticate = database.sharedKey() != null || !servers.isEmpty();
+        connect.forEach(address -> requireAllowed(address, canAuthenticate));
         Consumer<SyncControl> login = logins.forServers(servers);
+        Consumer<SyncControl> discovery =
+                lan.check(canAuthenticate, spec.commandLine().getErr());
         try (ServingProcess process = service.start(database, spec.commandLine())) {
-            process.configureSync(login);
+            process.configureSync(login.andThen(discovery));
             subscribe.forEach(process::subscribe);
             if (fetchAttachments) {
                 process.fetchAttachments();
@@ -129,7 +136,7 @@ final class PeerCommand implements Callable<Integer> {
                 process.http(options.http(httpAddress));
             }
             process.sync(listeners, connect);
-            if (!connect.isEmpty() && subscribe.isEmpty()) {
+            if ((lan.isEnabled() || !connect.isEmpty()) && subscribe.isEmpty()) {
                 spec.commandLine()
                         .getErr()
                         .println("note: this peer has no --subscribe, so it will receive no documents");

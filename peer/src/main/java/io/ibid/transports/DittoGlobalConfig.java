@@ -3,7 +3,7 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What concerns all transports. Kept and given back; this version has no discovery that would use it. Not thread-safe; an instance takes a copy. */
+/** Settings for all transports. Not thread-safe; an instance takes a copy. */
 public final class DittoGlobalConfig {
     private static final long GROUP_MAX = 0xFFFF_FFFFL;
 

@@ -3,13 +3,16 @@ package io.ibid.transports;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finding peers on the same network. Kept, without effect in this version: name them in {@link DittoConnect}. Not thread-safe; an instance takes a copy. */
+/**
+ * Finds the peers of the same database and sync group on the local network, and syncs with them. The peer needs a shared key or a login. Not
+ * thread-safe; an instance takes a copy.
+ */
 public final class DittoLanConfig {
     private boolean enabled;
     private boolean mdnsEnabled = true;
     private boolean multicastEnabled = true;
 
-    /** Off by default. */
+    /** Off in a new configuration, and on in the one that an instance starts with. */
     public boolean isEnabled() {
         return enabled;
     }
@@ -19,7 +22,7 @@ public final class DittoLanConfig {
         this.enabled = enabled;
     }
 
-    /** Whether peers are found with mDNS; on by default. */
+    /** Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers} are. */
     public boolean isMdnsEnabled() {
         return mdnsEnabled;
     }
@@ -29,7 +32,7 @@ public final class DittoLanConfig {
         this.mdnsEnabled = mdnsEnabled;
     }
 
-    /** Whether peers are found by UDP multicast, a transport that the original has given up. */
+    /** Selects Ditto's former UDP multicast transport, which Ibid does not have. It does not affect mDNS. */
     @Deprecated
     public boolean isMulticastEnabled() {
         return multicastEnabled;
@@ -81,7 +84,7 @@ public final class DittoLanConfig {
             this.config = config;
         }
 
-        /** Off by default. */
+        /** Off in a new configuration, and on in the one that an instance starts with. */
         public boolean isEnabled() {
             return config.enabled;
         }
@@ -97,7 +100,7 @@ public final class DittoLanConfig {
             return this;
         }
 
-        /** Whether peers are found with mDNS; on by default. */
+        /** Whether peers are found by mDNS; on by default. Without it, only those in {@code transports_discovered_peers} are. */
         public boolean isMdnsEnabled() {
             return config.mdnsEnabled;
         }
@@ -113,7 +116,7 @@ public final class DittoLanConfig {
             return this;
         }
 
-        /** Whether peers are found by UDP multicast, a transport that the original has given up. */
+        /** Selects Ditto's former UDP multicast transport, which Ibid does not have. It does not affect mDNS. */
         @Deprecated
         public boolean isMulticastEnabled() {
             return config.multicastEnabled;

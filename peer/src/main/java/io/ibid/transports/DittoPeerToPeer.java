@@ -19,7 +19,7 @@ public final class DittoPeerToPeer {
         this.bluetoothLe = Objects.requireNonNull(bluetoothLe, "bluetoothLe");
     }
 
-    /** Finding peers in the local network; kept, without effect. */
+    /** Discovery of peers on the local network. */
     public DittoLanConfig getLan() {
         return lan;
     }

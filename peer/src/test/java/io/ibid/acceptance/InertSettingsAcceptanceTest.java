@@ -67,8 +67,11 @@ class InertSettingsAcceptanceTest {
                             .build())
                     .build())) {
                 ditto.sync.start();
-                ditto.updateTransportConfig(
-                        config -> config.global().syncGroup(1).routingHint(2));
+                ditto.updateTransportConfig(config -> {
+                    config.global().syncGroup(1).routingHint(2);
+                    config.enableAllPeerToPeer();
+                    config.peerToPeer().lan().mdnsEnabled(false);
+                });
             }
         }
     }

@@ -39,10 +39,21 @@ class PeerArchitectureTest {
     }
 
     @Test
-    void only_the_transport_opens_sockets() {
+    void only_its_own_package_knows_jmdns() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.ibid.peer.transport..")
+                .resideOutsideOfPackage("io.ibid.peer.discovery.mdns")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("javax.jmdns..")
+                .check(IBID);
+    }
+
+    @Test
+    void only_the_transport_and_mdns_open_sockets() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.ibid.peer.transport..", "io.ibid.peer.discovery.mdns")
                 .should()
                 .dependOnClassesThat(ARE_SOCKETS)
                 .check(IBID);
@@ -55,7 +66,7 @@ class PeerArchitectureTest {
                 .that()
                 .resideInAnyPackage("io.ibid", "io.ibid.core..", "io.ibid.peer..", "io.ibid.legacy..")
                 .and()
-                .haveNameNotMatching("io\\.ibid\\.(core\\.env\\.Logs|peer\\.logging\\.LogRouter)(\\$.*)?")
+                .haveNameNotMatching("io\\.ibid\\.(core\\.env\\.Logs|peer\\..*\\.(LogRouter|MdnsDiscovery))(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("org.slf4j.LoggerFactory")

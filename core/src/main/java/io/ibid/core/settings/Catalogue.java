@@ -4,13 +4,13 @@ import static io.ibid.core.settings.Effect.AT_ONCE;
 import static io.ibid.core.settings.Effect.AT_START;
 import static io.ibid.core.settings.Effect.NONE;
 
-import io.ibid.core.settings.Domain.Any;
 import io.ibid.core.settings.Domain.Choice;
 import io.ibid.core.settings.Domain.Flag;
 import io.ibid.core.settings.Domain.OptionalFlag;
 import io.ibid.core.settings.Domain.Whole;
 import io.ibid.core.value.Value;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +118,10 @@ public final class Catalogue {
             whole("remote_query_response_size_limit_bytes", 1024, 10_485_760, AT_ONCE);
     public static final Parameter<Long> MESH_CHOOSER_MAX_WLAN_CONNECTIONS =
             whole("mesh_chooser_max_wlan_connections", 0, 6, NONE);
+    public static final Parameter<Long> TCP_SERVER_BIND_MDNS_SERVER_PORT =
+            added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), AT_ONCE);
+    public static final Parameter<List<ListedPeer>> TRANSPORTS_DISCOVERED_PEERS =
+            added("transports_discovered_peers", ListedPeer.Entries.ONLY, Value.Array.EMPTY, AT_ONCE);
     public static final Parameter<Boolean> PRESENCE_USE_MULTIHOP = flag("presence_use_multihop", true, AT_ONCE);
 
     // ---- logs and support bundles
@@ -140,8 +144,6 @@ public final class Catalogue {
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
         whole("mesh_chooser_max_active_ble_clients", 0, 4, NONE);
         flag("mesh_chooser_avoid_redundant_bluetooth", false, NONE);
-        added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), NONE);
-        added("transports_discovered_peers", Any.ARRAY, Value.Array.EMPTY, NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);
         flag("disable_replication_gc_on_evict", false, NONE);
     }

@@ -153,22 +153,4 @@ public interface Domain<T> {
             return "one of \"" + String.join("\", \"", words) + "\"";
         }
     }
-
-    /** Any value of a kind. */
-    record Any(Class<? extends Value> kind, String text) implements Domain<Value> {
-        static final Any ARRAY = new Any(Value.Array.class, "an array");
-
-        @Override
-        public Value accept(String parameter, Value given) {
-            if (kind.isInstance(given)) {
-                return given;
-            }
-            throw refusal(parameter, given);
-        }
-
-        @Override
-        public Value read(Value accepted) {
-            return accepted;
-        }
-    }
 }

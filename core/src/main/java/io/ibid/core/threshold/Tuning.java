@@ -41,6 +41,7 @@ public final class Tuning {
         all.addAll(List.of(ChannelThreshold.values()));
         all.addAll(List.of(ChooserThreshold.values()));
         all.addAll(List.of(DiagnosisThreshold.values()));
+        all.addAll(List.of(DiscoveryThreshold.values()));
         all.addAll(List.of(DiskThreshold.values()));
         all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(ListenerThreshold.values()));

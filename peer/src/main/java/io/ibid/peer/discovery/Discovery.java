@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ public interface Discovery extends AutoCloseable {
     /** Starts discovery, without waiting for the network. */
     @FunctionalInterface
     interface Platform {
-        Discovery start(InterfaceFilter interfaces, Client client);
+        Discovery start(InterfaceFilter interfaces, Client client) throws IOException;
     }
 
     /**
@@ -36,13 +37,14 @@ public interface Discovery extends AutoCloseable {
      */
     record Network(
             String name,
+            boolean isLoopback,
             List<String> addresses,
             boolean hearsItself,
             @Nullable String error) {}
 
     /** The peer's side of discovery. Its methods do not block, and are called one at a time. */
     interface Client {
-        /** Returns a new service to publish on an interface with these addresses. */
+        /** Returns a new service to publish on an interface with these addresses. Called again when they change, and after sleep. */
         Service describe(List<InetAddress> addresses);
 
         /**

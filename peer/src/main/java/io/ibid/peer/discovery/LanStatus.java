@@ -46,6 +46,21 @@ public record LanStatus(
         return new LanStatus(state, null, 0, List.of(), Census.EMPTY);
     }
 
+    /** The status of running discovery. Loopback works almost always, so its success counts only when there is no other interface. */
+    public static LanStatus of(int port, List<Discovery.Network> networks, Census census) {
+        if (networks.isEmpty()) {
+            return new LanStatus(State.NO_INTERFACE, null, port, networks, census);
+        }
+        List<Discovery.Network> external =
+                networks.stream().filter(network -> !network.isLoopback()).toList();
+        List<Discovery.Network> decisive = external.isEmpty() ? networks : external;
+        if (decisive.stream().anyMatch(network -> network.error() == null)) {
+            return new LanStatus(State.ON, null, port, networks, census);
+        }
+        Discovery.Network failed = decisive.getFirst();
+        return new LanStatus(State.FAILED, failed.name() + ": " + failed.error(), port, networks, census);
+    }
+
     /** The value of the row {@code lan} in {@code system:transports_info}. */
     public Value.Struct toValue() {
         return Value.Struct.builder()

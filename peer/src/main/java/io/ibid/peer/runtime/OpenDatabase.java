@@ -6,6 +6,7 @@ import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Procedures;
@@ -16,6 +17,7 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.peer.discovery.mdns.MdnsDiscovery;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupSources;
@@ -39,6 +41,7 @@ import io.ibid.peer.runtime.statement.TransactionOptions;
 import io.ibid.peer.runtime.statement.TransactionScope;
 import io.ibid.peer.runtime.support.SupportBundles;
 import io.ibid.peer.runtime.sync.ConnectionGate;
+import io.ibid.peer.runtime.sync.LanSetup;
 import io.ibid.peer.runtime.sync.Mesh;
 import io.ibid.peer.runtime.sync.Subscription;
 import io.ibid.peer.runtime.sync.SyncControl;
@@ -130,7 +133,8 @@ public final class OpenDatabase implements AutoCloseable {
             loadStoredSettings();
         }
         DeviceLogs logs = new DeviceLogs(this, options.server());
-        this.sync = new SyncControl(database, loop, transport, gate, this::closedError, logs::start);
+        this.sync = new SyncControl(
+                database, loop, transport, gate, lanSetup(options, directory), this::closedError, logs::start);
         this.mesh = new Mesh(database, loop);
         this.localState =
                 new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
@@ -157,7 +161,7 @@ public final class OpenDatabase implements AutoCloseable {
         this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
         database.store().register(remoteQueries);
         database.store().register(supportBundles);
-        new ProcessInfo(database, this::syncs, statements::memoryBytes, sync::listening).register();
+        new ProcessInfo(database, this::syncs, statements::memoryBytes, sync).register();
         this.systemInfo = new SystemInfo(database, directory.path(), sync::listening);
         database.store().register(systemInfo);
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
@@ -181,6 +185,15 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.durable(),
                 directory.scratch(),
                 directory.memory());
+    }
+
+    private static LanSetup lanSetup(DatabaseOptions options, DatabaseDirectory directory) {
+        return new LanSetup(
+                PeerKey.parse(directory.deviceKey().peerKey()),
+                options.databaseId(),
+                options.sharedKey(),
+                directory.path().resolve("ditto_system_info/neighbours.json"),
+                MdnsDiscovery::start);
     }
 
     private void loadStoredSettings() {

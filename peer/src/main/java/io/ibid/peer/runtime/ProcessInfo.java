@@ -5,12 +5,13 @@ import io.ibid.core.database.requests.Requests;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
+import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.logging.LogCollection;
+import io.ibid.peer.runtime.sync.SyncControl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** The system collections about this process and the work of its database: gauges and counters as they are when they are read. */
 final class ProcessInfo {
@@ -18,23 +19,18 @@ final class ProcessInfo {
     private final Database database;
     private final LongSupplier syncs;
     private final LongSupplier statementMemoryBytes;
-    private final Supplier<List<String>> listening;
+    private final SyncControl sync;
     private final boolean hasMetrics;
 
     /**
      * @param syncs how often the log was made durable
      * @param statementMemoryBytes what the running statements have taken
-     * @param listening the addresses at which partners may dial this process
      */
-    ProcessInfo(
-            Database database,
-            LongSupplier syncs,
-            LongSupplier statementMemoryBytes,
-            Supplier<List<String>> listening) {
+    ProcessInfo(Database database, LongSupplier syncs, LongSupplier statementMemoryBytes, SyncControl sync) {
         this.database = database;
         this.syncs = syncs;
         this.statementMemoryBytes = statementMemoryBytes;
-        this.listening = listening;
+        this.sync = sync;
         this.hasMetrics = database.parameters().current().get(Catalogue.METRICS_EXPORTER_VIRTUAL_COLLECTION_ENABLED);
     }
 
@@ -47,8 +43,12 @@ final class ProcessInfo {
     }
 
     private List<Value.Struct> transports() {
-        List<Value> addresses = listening.get().stream().<Value>map(Value::of).toList();
-        return List.of(ComputedCollection.row("discovery_hint", new Value.Array(addresses)));
+        List<Value> addresses = sync.listening().stream().<Value>map(Value::of).toList();
+        Value.Struct hint = ComputedCollection.row("discovery_hint", new Value.Array(addresses));
+        LanStatus lan = sync.lanStatus();
+        return lan.state() == LanStatus.State.STOPPED
+                ? List.of(hint)
+                : List.of(hint, ComputedCollection.row("lan", lan.toValue()));
     }
 
     private long uptimeSeconds() {

@@ -2,8 +2,10 @@ package io.ibid.peer.transport;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Sha256;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
@@ -88,6 +90,12 @@ public final class SharedKey {
                     "cannot create the certificate of this device: " + e.getMessage(),
                     e);
         }
+    }
+
+    /** A secret that all holders of this key can derive, and that does not reveal the key. */
+    public byte[] discoverySecret() {
+        return Sha256.digest()
+                .digest(("ibid discovery " + privateKey.getS().toString(16)).getBytes(StandardCharsets.US_ASCII));
     }
 
     ECPublicKey publicKey() {

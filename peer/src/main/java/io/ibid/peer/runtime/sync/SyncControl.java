@@ -12,6 +12,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.value.Value;
+import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Logins;
@@ -53,6 +54,7 @@ public final class SyncControl {
     private final ConnectionGate gate;
     private final Supplier<IbidException> closedError;
     private final Runnable onStart;
+    private final Lan lan;
     private final SystemCollection remotePeers;
     /** Empty unless ACTIVE. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
@@ -72,6 +74,7 @@ public final class SyncControl {
             Loop loop,
             Transport transport,
             ConnectionGate gate,
+            LanSetup lanSetup,
             Supplier<IbidException> closedError,
             Runnable onStart) {
         this.database = database;
@@ -80,6 +83,7 @@ public final class SyncControl {
         this.gate = gate;
         this.closedError = closedError;
         this.onStart = onStart;
+        this.lan = new Lan(lanSetup, database, loop, transport, this::listen);
         this.remotePeers = database.sync().systemCollections().stream()
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
@@ -98,6 +102,7 @@ public final class SyncControl {
                         ? Login.NONE
                         : new Login(credential.grant(), List.of(credential.authorityKey()));
                 loop.execute(() -> database.setLogin(login));
+                lan.wakeUp();
             }
         }
     }
@@ -202,6 +207,7 @@ public final class SyncControl {
             dial();
             database.sync().start();
         });
+        lan.start();
     }
 
     /**
@@ -247,7 +253,22 @@ public final class SyncControl {
 
     /** Allows links between discovered peers only within this group. Configured addresses ignore it. */
     public void setSyncGroup(long group) {
-        loop.execute(() -> database.chooser().setSyncGroup(group));
+        lan.setSyncGroup(group);
+    }
+
+    /** Sets how peers are found on the local network, and {@link #setSyncGroup the sync group}. The default is {@code LISTED_PEERS}. */
+    public void configureLan(LanMode mode, long syncGroup) {
+        lan.configure(mode, syncGroup);
+    }
+
+    /** Any thread; does not block. */
+    public LanStatus lanStatus() {
+        return lan.status();
+    }
+
+    /** The listener must not block. */
+    public void whenLanStateChanges(Consumer<LanStatus.State> listener) {
+        lan.whenStateChanges(listener);
     }
 
     private static void trying(Runnable attempt, Consumer<RuntimeException> failed) {
@@ -272,10 +293,12 @@ public final class SyncControl {
     }
 
     private void open(String address) {
+        listeners.put(address, listen(PeerAddress.parse(address)));
+    }
+
+    private Transport.Listener listen(PeerAddress address) {
         database.sync().deliveries().expectRemotePeer();
-        listeners.put(
-                address,
-                transport.listen(PeerAddress.parse(address), link -> gate.admit(link, database.sync()::accept)));
+        return transport.listen(address, link -> gate.admit(link, database.sync()::accept));
     }
 
     private void close(String address) {
@@ -307,6 +330,7 @@ public final class SyncControl {
     public synchronized void stop() {
         if (phase == Phase.ACTIVE) {
             phase = Phase.STOPPED;
+            lan.stop();
             closeListeners();
             onLoop(() -> database.sync().stop());
             configure(List.of());
@@ -333,6 +357,7 @@ public final class SyncControl {
     /** Applies changed system parameters to the sessions before it returns. */
     public void parametersChanged() {
         onLoop(database::parametersChanged);
+        lan.reconcile();
     }
 
     /** Sets the longest delay between two attempts to dial an address; 0 restores the built-in backoff. */

@@ -1,0 +1,39 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of discovery on the local network. */
+public enum DiscoveryThreshold implements Threshold {
+    /** Size of a received mDNS packet; a longer one is ignored. */
+    MDNS_PACKET_BYTES(Range.limit(1_500)),
+    /** Network interfaces in use; those with an IPv4 address come first. */
+    MDNS_INTERFACES(Range.limit(32)),
+    /** The longest time between two queries, which is reached on a network with many peers. */
+    MDNS_QUERY_INTERVAL_MS(Range.limit(30_000)),
+    /** A jump of the clock between two scans of the interfaces that means the device has slept; discovery then starts afresh. */
+    SLEEP_GAP_MS(Range.limit(10_000)),
+
+    /** Addresses in one announcement, so that it fits one string of a TXT record. */
+    ANNOUNCED_ADDRESSES(Range.limit(6)),
+    /** Time for which an announcement counts unless it is repeated, whatever it asks for. */
+    ANNOUNCEMENT_TTL_MS(Range.limit(120_000)),
+    /** Announcements of neighbours that are kept; further ones are ignored until others expire. */
+    NEIGHBOUR_ANNOUNCEMENTS(Range.limit(1_024)),
+    /** Announcements that are counted for each reason not to dial: another credential, database or sync group. */
+    FOREIGN_ANNOUNCEMENTS(Range.limit(64)),
+
+    /** Neighbours that are remembered across restarts; those heard longest ago are dropped. */
+    REMEMBERED_NEIGHBOURS(Range.limit(32)),
+    /** Time after its last announcement for which a neighbour is remembered. */
+    REMEMBERED_NEIGHBOUR_MS(Range.limit(7 * 24 * 3_600_000L));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
+    private final Range range;
+
+    DiscoveryThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,137 @@
+package io.ibid.peer.discovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns an {@link Announcement} into a DNS-SD service that only the peers of the same database and credential can read or forge.
+ *
+ * <p>The service has a random name, and one TXT attribute for each of the peer's secrets. The attribute is the announcement under AES-GCM,
+ * with a key derived from the secret, the name and the database id, followed by a MAC that does not depend on the database id. The MAC tells
+ * another database from another credential. Every announcement gets a new name and thus a new key, so the GCM nonce is constant.
+ *
+ * <p>This hides the mesh from strangers and keeps their floods out of the table of neighbours. It does not authenticate a connection; TLS
+ * does. Immutable.
+ */
+final class AnnouncementCipher {
+    private static final int NAME_BYTES = 8;
+    private static final int MAC_BYTES = 8;
+    private static final GCMParameterSpec GCM = new GCMParameterSpec(128, new byte[12]);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** What a service turns out to be. */
+    sealed interface Reading {}
+
+    record Readable(Announcement announcement) implements Reading {}
+
+    enum Unreadable implements Reading {
+        OTHER_DATABASE,
+        OTHER_CREDENTIAL
+    }
+
+    private final String databaseId;
+    private final Map<String, SecretKey> secrets;
+
+    AnnouncementCipher(Membership membership) {
+        this.databaseId = membership.databaseId();
+        this.secrets = membership.secrets();
+    }
+
+    Discovery.Service seal(Announcement announcement) {
+        byte[] random = new byte[NAME_BYTES];
+        RANDOM.nextBytes(random);
+        String name = HexFormat.of().formatHex(random);
+        Map<String, String> attributes = new TreeMap<>();
+        secrets.forEach((attribute, secret) -> attributes.put(attribute, seal(secret, name, announcement.encode())));
+        return new Discovery.Service(name, announcement.port(), attributes);
+    }
+
+    private String seal(SecretKey secret, String name, byte[] plaintext) {
+        try {
+            byte[] ciphertext = cipher(Cipher.ENCRYPT_MODE, secret, name).doFinal(plaintext);
+            byte[] sealed = ByteBuffer.allocate(ciphertext.length + MAC_BYTES)
+                    .put(ciphertext)
+                    .put(mac(secret, name, ciphertext))
+                    .array();
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
+    }
+
+    Reading open(String name, Map<String, String> attributes) {
+        Reading reading = Unreadable.OTHER_CREDENTIAL;
+        for (Map.Entry<String, SecretKey> secret : secrets.entrySet()) {
+            try {
+                byte[] ciphertext = verified(secret.getValue(), name, attributes.getOrDefault(secret.getKey(), ""));
+                if (ciphertext != null) {
+                    return new Readable(Announcement.decode(
+                            cipher(Cipher.DECRYPT_MODE, secret.getValue(), name).doFinal(ciphertext)));
+                }
+            } catch (AEADBadTagException | IOException notForThisDatabase) {
+                reading = Unreadable.OTHER_DATABASE;
+            } catch (GeneralSecurityException e) {
+                throw unsupported(e);
+            }
+        }
+        return reading;
+    }
+
+    /** The ciphertext of an attribute, or null unless the attribute was made with this secret. */
+    private static byte @Nullable [] verified(SecretKey secret, String name, String attribute)
+            throws GeneralSecurityException {
+        byte[] sealed;
+        try {
+            sealed = Base64.getUrlDecoder().decode(attribute);
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
+        int length = sealed.length - MAC_BYTES;
+        if (length < GCM.getTLen() / Byte.SIZE) {
+            return null;
+        }
+        byte[] ciphertext = Arrays.copyOf(sealed, length);
+        byte[] mac = Arrays.copyOfRange(sealed, length, sealed.length);
+        return MessageDigest.isEqual(mac, mac(secret, name, ciphertext)) ? ciphertext : null;
+    }
+
+    private Cipher cipher(int mode, SecretKey secret, String name) throws GeneralSecurityException {
+        byte[] key = hmac(secret, "ibid announcement key " + name, databaseId.getBytes(UTF_8));
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(key, "AES"), GCM);
+        return cipher;
+    }
+
+    private static byte[] mac(SecretKey secret, String name, byte[] ciphertext) throws GeneralSecurityException {
+        return Arrays.copyOf(hmac(secret, "ibid announcement mac " + name, ciphertext), MAC_BYTES);
+    }
+
+    private static byte[] hmac(SecretKey secret, String label, byte[] data) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance(Membership.ALGORITHM);
+        mac.init(secret);
+        mac.update(label.getBytes(UTF_8));
+        mac.update((byte) 0);
+        return mac.doFinal(data);
+    }
+
+    private static IllegalStateException unsupported(GeneralSecurityException cause) {
+        return new IllegalStateException("this Java runtime lacks AES-GCM or HMAC-SHA256", cause);
+    }
+}

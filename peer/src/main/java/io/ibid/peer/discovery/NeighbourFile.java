@@ -1,0 +1,154 @@
+package io.ibid.peer.discovery;
+
+import static io.ibid.core.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOURS;
+import static io.ibid.core.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOUR_MS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.transport.PeerAddress;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Remembers across restarts where the neighbours were last heard, and the port at which they know this peer. The file is only a hint: if it
+ * is lost or damaged, discovery waits for multicast. Not thread-safe.
+ */
+public final class NeighbourFile {
+    private static final Logger log = Logs.of(NeighbourFile.class);
+
+    /** Times are rounded to this, so that a stable network causes one write an hour. */
+    private static final long TIME_STEP_MS = 3_600_000;
+
+    private record Entry(Neighbour neighbour, long syncGroup, long heardAtMs) {}
+
+    private record Contents(int port, List<Entry> entries) {}
+
+    private final Path file;
+    private Contents contents;
+
+    /** Reads the file, if there is one. */
+    public NeighbourFile(Path file) {
+        this.file = file;
+        this.contents = read(file);
+    }
+
+    /** The port that was announced last; 0 if none was. */
+    public int port() {
+        return contents.port();
+    }
+
+    public List<Neighbour> neighbours(long syncGroup) {
+        return contents.entries().stream()
+                .filter(entry -> entry.syncGroup() == syncGroup)
+                .map(Entry::neighbour)
+                .toList();
+    }
+
+    /**
+     * Records what is heard now, and writes the file if that changes it.
+     *
+     * @param departed peers that have moved to another sync group
+     */
+    public void update(int port, long syncGroup, List<Neighbour> heard, Set<PeerKey> departed, long wallMs) {
+        long nowMs = wallMs - wallMs % TIME_STEP_MS;
+        Map<PeerKey, Entry> entries = new HashMap<>();
+        contents.entries().forEach(entry -> entries.put(entry.neighbour().peer(), entry));
+        entries.keySet().removeAll(departed);
+        heard.forEach(neighbour -> entries.put(neighbour.peer(), new Entry(neighbour, syncGroup, nowMs)));
+        // Among equal times, those that are heard now come first. A time in the future was written by a wrong clock.
+        List<Entry> recent = entries.values().stream()
+                .filter(entry -> !REMEMBERED_NEIGHBOUR_MS.isExceededBy(Math.abs(nowMs - entry.heardAtMs())))
+                .sorted(Comparator.comparingLong((Entry entry) -> Math.abs(nowMs - entry.heardAtMs()))
+                        .thenComparing(entry -> !heard.contains(entry.neighbour()))
+                        .thenComparing(entry -> entry.neighbour().peer()))
+                .toList();
+        Contents updated = new Contents(port, List.copyOf(recent.subList(0, REMEMBERED_NEIGHBOURS.cap(recent.size()))));
+        if (!updated.equals(contents)) {
+            contents = updated;
+            write();
+        }
+    }
+
+    private void write() {
+        Value.Struct json = Value.Struct.builder()
+                .put("port", Value.of(contents.port()))
+                .put(
+                        "neighbours",
+                        new Value.Array(contents.entries().stream()
+                                .map(NeighbourFile::encode)
+                                .toList()))
+                .build();
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            DurableFile.write(file, Json.write(json).getBytes(StandardCharsets.UTF_8), true);
+        } catch (IOException e) {
+            log.warn("Cannot save the neighbours in {}; a restart will wait for multicast: {}", file, e.getMessage());
+        }
+    }
+
+    private static Value encode(Entry entry) {
+        List<Value> addresses = entry.neighbour().addresses().stream()
+                .<Value>map(address -> Value.of(address.toString()))
+                .toList();
+        return Value.Struct.builder()
+                .put("peer", Value.of(entry.neighbour().peer().toString()))
+                .put("addresses", new Value.Array(addresses))
+                .put("syncGroup", Value.of(entry.syncGroup()))
+                .put("heardAt", Value.of(entry.heardAtMs()))
+                .build();
+    }
+
+    private static Contents read(Path file) {
+        try {
+            if (Json.parse(Files.readAllBytes(file)) instanceof Value.Struct json
+                    && json.get("port") instanceof Value.Int(long port)
+                    && port == (port & 0xffff)
+                    && json.get("neighbours") instanceof Value.Array(List<Value> entries)) {
+                return new Contents(
+                        (int) port, entries.stream().map(NeighbourFile::decode).toList());
+            }
+            throw new IllegalArgumentException("port or neighbours is missing or invalid");
+        } catch (NoSuchFileException firstStart) {
+            return new Contents(0, List.of());
+        } catch (IOException | IbidException | IllegalArgumentException e) {
+            log.warn("Cannot read the neighbours in {}; they will be discovered again: {}", file, e.getMessage());
+            return new Contents(0, List.of());
+        }
+    }
+
+    private static Entry decode(Value value) {
+        if (value instanceof Value.Struct entry
+                && entry.get("addresses") instanceof Value.Array(List<Value> addresses)
+                && !addresses.isEmpty()
+                && entry.get("syncGroup") instanceof Value.Int(long syncGroup)
+                && entry.get("heardAt") instanceof Value.Int(long heardAtMs)) {
+            Neighbour neighbour = new Neighbour(
+                    PeerKey.parse(text(entry.get("peer"))),
+                    addresses.stream()
+                            .map(address -> PeerAddress.parse(text(address)))
+                            .toList());
+            return new Entry(neighbour, syncGroup, heardAtMs);
+        }
+        throw new IllegalArgumentException("a neighbour lacks addresses, syncGroup or heardAt");
+    }
+
+    private static String text(Value value) {
+        if (value instanceof Value.Text(String text)) {
+            return text;
+        }
+        throw new IllegalArgumentException("a peer key or an address is not a string");
+    }
+}

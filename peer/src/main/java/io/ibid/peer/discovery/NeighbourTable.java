@@ -1,0 +1,127 @@
+package io.ibid.peer.discovery;
+
+import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
+import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCEMENT_TTL_MS;
+import static io.ibid.core.threshold.DiscoveryThreshold.FOREIGN_ANNOUNCEMENTS;
+import static io.ibid.core.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.peer.discovery.AnnouncementCipher.Readable;
+import io.ibid.peer.discovery.AnnouncementCipher.Unreadable;
+import io.ibid.peer.transport.PeerAddress;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Makes this peer's announcements, and sorts those of others into neighbours and foreigners. Each kind has its own bounded table, so
+ * announcements from outside the mesh cannot crowd out a neighbour. Thread-safe.
+ */
+public final class NeighbourTable implements Discovery.Client {
+    private record Key(String network, String name) {}
+
+    private record Sighting(String network, Announcement announcement) {}
+
+    private final Membership membership;
+    private final int port;
+    private final AnnouncementCipher cipher;
+    private final LongSupplier monotonicMs;
+    private final Runnable onChange;
+    private final AtomicBoolean hasNetworkChanged = new AtomicBoolean();
+    private final ExpiringMap<Key, Sighting> neighbours = new ExpiringMap<>(NEIGHBOUR_ANNOUNCEMENTS);
+    private final ExpiringMap<String, Announcement> otherSyncGroups = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
+    private final ExpiringMap<String, Unreadable> otherDatabases = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
+    private final ExpiringMap<String, Unreadable> otherCredentials = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
+
+    /**
+     * @param port the TCP port to announce
+     * @param onChange runs when a neighbour's announcement arrives or is withdrawn, but not when it expires; must not block
+     */
+    public NeighbourTable(Membership membership, int port, LongSupplier monotonicMs, Runnable onChange) {
+        this.membership = membership;
+        this.port = port;
+        this.cipher = new AnnouncementCipher(membership);
+        this.monotonicMs = monotonicMs;
+        this.onChange = onChange;
+    }
+
+    @Override
+    public Discovery.Service describe(List<InetAddress> addresses) {
+        hasNetworkChanged.set(true);
+        List<InetAddress> announced = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size()));
+        return cipher.seal(new Announcement(membership.self(), membership.syncGroup(), port, announced));
+    }
+
+    /** Returns whether an interface has come up or changed, or the device has woken, since the last call. */
+    public boolean takeNetworkChange() {
+        return hasNetworkChanged.getAndSet(false);
+    }
+
+    @Override
+    public void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs) {
+        if (file(new Key(network, name), cipher.open(name, attributes), ANNOUNCEMENT_TTL_MS.cap(ttlMs))) {
+            onChange.run();
+        }
+    }
+
+    /** Returns whether the neighbours have changed. */
+    private synchronized boolean file(Key key, AnnouncementCipher.Reading reading, long ttlMs) {
+        long nowMs = monotonicMs.getAsLong();
+        switch (reading) {
+            case Unreadable reason ->
+                (reason == Unreadable.OTHER_DATABASE ? otherDatabases : otherCredentials)
+                        .update(key.name(), reason, nowMs, ttlMs);
+            case Readable(Announcement announcement) -> {
+                if (announcement.peer().equals(membership.self())) {
+                    return false;
+                }
+                if (announcement.syncGroup() == membership.syncGroup()) {
+                    return neighbours.update(key, new Sighting(key.network(), announcement), nowMs, ttlMs);
+                }
+                otherSyncGroups.update(key.name(), announcement, nowMs, ttlMs);
+            }
+        }
+        return false;
+    }
+
+    /** Loopback addresses come first because they outlast changes of the network, then those that were announced most recently. */
+    public synchronized List<Neighbour> neighbours() {
+        Map<PeerKey, Set<PeerAddress>> addresses = new LinkedHashMap<>();
+        neighbours.values(monotonicMs.getAsLong()).reversed().stream()
+                .sorted(Comparator.comparing(
+                        sighting -> !sighting.announcement().isOnLoopback()))
+                .forEachOrdered(sighting -> addresses
+                        .computeIfAbsent(sighting.announcement().peer(), peer -> new LinkedHashSet<>())
+                        .addAll(sighting.announcement().addressesOn(sighting.network())));
+        return addresses.entrySet().stream()
+                .map(entry -> new Neighbour(entry.getKey(), List.copyOf(entry.getValue())))
+                .toList();
+    }
+
+    /** The peers of this database that announce another sync group. */
+    public synchronized Set<PeerKey> peersInOtherSyncGroups() {
+        return otherSyncGroups.values(monotonicMs.getAsLong()).stream()
+                .map(Announcement::peer)
+                .collect(Collectors.toSet());
+    }
+
+    public synchronized LanStatus.Census census() {
+        long nowMs = monotonicMs.getAsLong();
+        return new LanStatus.Census(
+                neighbours().size(),
+                otherSyncGroups.values(nowMs).stream()
+                        .map(Announcement::syncGroup)
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                otherDatabases.values(nowMs).size(),
+                otherCredentials.values(nowMs).size());
+    }
+}

@@ -1,0 +1,143 @@
+package io.ibid.peer.discovery.mdns;
+
+import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.discovery.InterfaceFilter;
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one {@link MdnsEndpoint} on each usable network interface, on a thread of its own, and replaces it when the interface changes. */
+public final class MdnsDiscovery implements Discovery {
+    private static final Logger log = Logs.of(MdnsDiscovery.class);
+
+    /** The JDK reports no changes of interfaces, so they are polled. */
+    private static final long SCAN_INTERVAL_MS = 1_000;
+
+    private static final String SLF4J_VERBOSITY = "slf4j.internal.verbosity";
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final InterfaceFilter filter;
+    private final Client client;
+    private final Selector selector;
+    private final Thread thread = Thread.ofPlatform().name("ibid-mdns").daemon().unstarted(this::run);
+    /** By the name of the interface. Discovery thread only. */
+    private Map<String, MdnsEndpoint> endpoints = Map.of();
+    /** Wall time, because the monotonic clock of some systems stands still during sleep. Discovery thread only. */
+    private long lastScanWallMs = System.currentTimeMillis();
+
+    private volatile List<Network> networks;
+    private volatile boolean closed;
+
+    private MdnsDiscovery(InterfaceFilter filter, Client client) throws IOException {
+        this.filter = filter;
+        this.client = client;
+        this.selector = Selector.open();
+        this.networks = LocalInterface.scan(filter).stream()
+                .map(local -> local.status(false, null))
+                .toList();
+    }
+
+    /** This is the {@link Discovery.Platform} of the JVM. */
+    public static Discovery start(InterfaceFilter filter, Client client) throws IOException {
+        MdnsDiscovery discovery = new MdnsDiscovery(filter, client);
+        discovery.thread.start();
+        return discovery;
+    }
+
+    private void run() {
+        initializeSlf4jQuietly();
+        try (selector) {
+            try {
+                serve();
+            } finally {
+                endpoints.values().forEach(endpoint -> endpoint.close(endpoint));
+            }
+        } catch (IOException | RuntimeException e) {
+            log.error("Discovery on the LAN has stopped; stop and start sync to resume it", e);
+            networks = LocalInterface.scan(filter).stream()
+                    .map(local -> local.status(false, "mDNS has stopped: " + e))
+                    .toList();
+        }
+    }
+
+    /** JmDNS asks SLF4J for loggers, and SLF4J would print a notice if the application has no provider. The SDK needs none. */
+    private static synchronized void initializeSlf4jQuietly() {
+        if (System.getProperty(SLF4J_VERBOSITY) == null) {
+            System.setProperty(SLF4J_VERBOSITY, "ERROR");
+            try {
+                LoggerFactory.getILoggerFactory();
+            } finally {
+                System.clearProperty(SLF4J_VERBOSITY);
+            }
+        }
+    }
+
+    private void serve() throws IOException {
+        long nextScanMs = monotonicMs();
+        while (!closed) {
+            if (monotonicMs() >= nextScanMs) {
+                scan();
+                nextScanMs = monotonicMs() + SCAN_INTERVAL_MS;
+            }
+            long wakeMs = nextScanMs;
+            for (MdnsEndpoint endpoint : endpoints.values()) {
+                wakeMs = Math.min(wakeMs, endpoint.sendDue());
+            }
+            networks = endpoints.values().stream().map(MdnsEndpoint::status).toList();
+            selector.select(key -> ((Runnable) key.attachment()).run(), Math.max(1, wakeMs - monotonicMs()));
+        }
+    }
+
+    /** After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its service. */
+    private void scan() throws IOException {
+        long wallMs = System.currentTimeMillis();
+        boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs));
+        lastScanWallMs = wallMs;
+        Map<String, MdnsEndpoint> current = new LinkedHashMap<>();
+        for (LocalInterface local : LocalInterface.scan(filter)) {
+            MdnsEndpoint endpoint = endpoints.get(local.name());
+            if (endpoint == null || hasSlept || !endpoint.local().equals(local)) {
+                log.debug("Discovery starts on {} with {}", local.name(), local.addresses());
+                endpoint = new MdnsEndpoint(local, selector, client, MdnsDiscovery::monotonicMs);
+                endpoint.sendDue();
+            }
+            current.put(local.name(), endpoint);
+        }
+        endpoints.forEach((name, old) -> {
+            if (!current.containsValue(old)) {
+                old.close(current.getOrDefault(name, old));
+            }
+        });
+        endpoints = current;
+    }
+
+    private static long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public List<Network> networks() {
+        return networks;
+    }
+
+    /** Waits for the thread only, so that the goodbyes are sent even if the process ends next. */
+    @Override
+    public void close() {
+        closed = true;
+        selector.wakeup();
+        try {
+            thread.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.ibid.peer.runtime.sync;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.transport.SharedKey;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What discovery needs to know about one database on this device.
+ *
+ * @param neighbourFile where the neighbours are remembered
+ */
+public record LanSetup(
+        PeerKey self,
+        String databaseId,
+        @Nullable SharedKey sharedKey,
+        Path neighbourFile,
+        Discovery.Platform platform) {}

@@ -1,0 +1,186 @@
+package io.ibid.peer.discovery.mdns;
+
+import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_INTERFACES;
+import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.discovery.InterfaceFilter;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.MulticastSocket;
+import java.net.NetworkInterface;
+import java.net.StandardSocketOptions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import javax.jmdns.impl.DNSIncoming;
+import javax.jmdns.impl.DNSRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Multicasts on loopback only. Other tests may do so at the same time, so every service has a random name. */
+@Timeout(60)
+public final class MdnsDiscoveryTest {
+    private static final InterfaceFilter LOOPBACK = InterfaceFilter.parse("loopback");
+    private static final InetSocketAddress GROUP = new InetSocketAddress("224.0.0.251", MdnsSocket.PORT);
+    private static final List<InetAddress> ADDRESSES = List.of(InetAddress.getLoopbackAddress());
+    private static final Map<String, String> ATTRIBUTES = Map.of("key", "x".repeat(240), "login", "y");
+
+    private static Discovery.Service newService() {
+        return new Discovery.Service(UUID.randomUUID().toString(), 4040, ATTRIBUTES);
+    }
+
+    private static final class Peer implements Discovery.Client, AutoCloseable {
+        final List<String> names = new CopyOnWriteArrayList<>();
+        final Map<String, Map<String, String>> heard = new ConcurrentHashMap<>();
+        final Discovery discovery = MdnsDiscovery.start(LOOPBACK, this);
+
+        Peer() throws IOException {}
+
+        @Override
+        public Discovery.Service describe(List<InetAddress> addresses) {
+            Discovery.Service service = newService();
+            names.add(service.name());
+            return service;
+        }
+
+        @Override
+        public void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs) {
+            heard.compute(name, (key, before) -> ttlMs == 0 ? null : attributes);
+        }
+
+        String awaitName() throws InterruptedException {
+            await(() -> discovery.networks().stream().anyMatch(Discovery.Network::hearsItself));
+            return names.getFirst();
+        }
+
+        @Override
+        public void close() {
+            discovery.close();
+        }
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(5);
+        }
+    }
+
+    private static DatagramSocket sender(int port) throws IOException {
+        DatagramSocket socket = new MulticastSocket(port);
+        socket.setOption(
+                StandardSocketOptions.IP_MULTICAST_IF, NetworkInterface.getByInetAddress(ADDRESSES.getFirst()));
+        return socket;
+    }
+
+    private static void send(DatagramSocket socket, byte[] packet) throws IOException {
+        socket.send(new DatagramPacket(packet, packet.length, GROUP));
+    }
+
+    @Test
+    void peers_hear_each_other_until_one_says_goodbye() throws Exception {
+        try (Peer first = new Peer()) {
+            String firstName = first.awaitName();
+            String secondName;
+            try (Peer second = new Peer()) {
+                secondName = second.awaitName();
+                await(() -> first.heard.containsKey(secondName) && second.heard.containsKey(firstName));
+            }
+            await(() -> !first.heard.containsKey(secondName));
+            assertThat(first.heard).doesNotContainKey(firstName);
+            assertThat(first.discovery.networks()).singleElement().satisfies(network -> {
+                assertThat(network.addresses()).containsExactly("127.0.0.1");
+                assertThat(network.error()).isNull();
+            });
+        }
+    }
+
+    @Test
+    public void malformed_and_oversized_packets_harm_nothing() throws Exception {
+        ServiceRecords source = new ServiceRecords(newService(), ADDRESSES);
+        ServiceRecords oversized = new ServiceRecords(newService(), ADDRESSES);
+        ServiceRecords sentinel = new ServiceRecords(newService(), ADDRESSES);
+        Random random = new Random(1);
+        try (Peer peer = new Peer();
+                DatagramSocket socket = sender(MdnsSocket.PORT)) {
+            peer.awaitName();
+            send(socket, Arrays.copyOf(oversized.announcement(), 1_501));
+            for (int batch = 0; batch < 40; batch++) {
+                for (int i = 0; i < 50; i++) {
+                    byte[] packet = (i % 2 == 0 ? source.announcement() : source.query()).clone();
+                    for (int flips = random.nextInt(4); flips >= 0; flips--) {
+                        packet[random.nextInt(packet.length)] = (byte) random.nextInt();
+                    }
+                    send(socket, i % 5 == 0 ? Arrays.copyOf(packet, random.nextInt(packet.length)) : packet);
+                }
+                while (!peer.heard.containsKey(sentinel.name())) { // a full socket buffer may drop it
+                    send(socket, sentinel.announcement());
+                    Thread.sleep(5);
+                }
+                assertThat(peer.heard.remove(sentinel.name())).isEqualTo(ATTRIBUTES);
+            }
+            assertThat(peer.heard).doesNotContainKey(oversized.name());
+            assertThat(peer.discovery.networks().getFirst().error()).isNull();
+        }
+    }
+
+    @Test
+    void an_ordinary_dns_client_gets_a_unicast_response() throws Exception {
+        byte[] query = new ServiceRecords(newService(), ADDRESSES).query().clone();
+        query[1] = 42;
+        try (Peer peer = new Peer();
+                DatagramSocket socket = sender(0)) {
+            String instance = peer.awaitName() + "." + Discovery.SERVICE_TYPE;
+            send(socket, query);
+            byte[] bytes = new byte[1_500];
+            DNSIncoming response;
+            do {
+                DatagramPacket packet = new DatagramPacket(bytes, bytes.length);
+                socket.receive(packet);
+                response = new DNSIncoming(packet);
+            } while (response.getAnswers().stream().map(DNSRecord::getName).noneMatch(instance::equals));
+
+            assertThat(bytes).as("the id of the query").startsWith(0, 42);
+            assertThat(response.getQuestions()).hasSize(1);
+            assertThat(response.getAnswers())
+                    .allMatch(record -> record.getTTL() <= 10 && !record.isUnique())
+                    .extracting(record -> record.getRecordType().externalName())
+                    .containsExactly("ptr", "srv", "txt", "a", "ptr");
+        }
+    }
+
+    @Test
+    public void after_sleep_the_service_is_published_afresh() throws Exception {
+        try (Peer observer = new Peer();
+                Peer sleeper = new Peer()) {
+            String before = sleeper.awaitName();
+            await(() -> observer.heard.containsKey(before));
+            try (Tuning.Scope scope =
+                    Tuning.production().with(SLEEP_GAP_MS, 500).install()) {
+                await(() -> sleeper.names.size() > 1);
+            }
+            await(() -> observer.heard.containsKey(sleeper.names.getLast()) && !observer.heard.containsKey(before));
+        }
+    }
+
+    @Test
+    public void the_filter_and_the_limit_choose_the_interfaces() {
+        assertThat(LocalInterface.scan(LOOPBACK)).hasSize(1);
+        assertThat(LocalInterface.scan(InterfaceFilter.parse(" no-such-interface , loopback")))
+                .hasSize(1);
+        assertThat(LocalInterface.scan(InterfaceFilter.parse("none"))).isEmpty();
+        try (Tuning.Scope scope = Tuning.production().with(MDNS_INTERFACES, 0).install()) {
+            assertThat(LocalInterface.scan(LOOPBACK)).isEmpty();
+        }
+    }
+}
