@@ -100,7 +100,7 @@ public final class SyncControl {
                 published = credential;
                 Login login = credential == null
                         ? Login.NONE
-                        : new Login(credential.grant(), List.of(credential.authorityKey()));
+                        : new Login(credential.grant(), List.of(credential.authorityKey()), credential.attestation());
                 loop.execute(() -> database.setLogin(login));
                 lan.wakeUp();
             }
