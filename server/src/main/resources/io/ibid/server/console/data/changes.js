@@ -1,0 +1,76 @@
+// Finds the fields that an edit has changed, and how each must be written to keep its type.
+import { Float, isEqual, typeOf } from '../json.js';
+import { binaryPaths, fieldOf, hiddenType, isObject, pathText, valueAt } from './rows.js';
+
+/**
+ * @typedef {object} Change
+ * @property {'set'|'remove'|'increment'} kind
+ * @property {string[]} path
+ * @property {*} [value] the new value, or the amount of an increment
+ * @property {import('./rows.js').Path[]} [binary] the binary values in `value`
+ * @property {string} [type] the type to declare; without it the database chooses
+ * @property {string} [replacedType] the field's old type, which must be removed or else stays hidden behind the new one
+ */
+
+const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+
+const isInteger = (value) => typeof value === 'bigint' || Number.isInteger(value);
+
+function increment(path, type, before, after) {
+  if (isInteger(before) && isInteger(after)) return { kind: 'increment', path, type, value: BigInt(after) - BigInt(before) };
+  if (type === 'COUNTER' || typeOf(after) !== 'number') {
+    const needed = type === 'COUNTER' ? 'a whole number' : 'a number';
+    throw new Error(`${pathText(path)} is a counter and needs ${needed}. To give it another type, remove it first.`);
+  }
+  const amount = Number(after) - Number(before);
+  return { kind: 'increment', path, type, value: Number.isInteger(amount) ? new Float(amount) : amount };
+}
+
+/** The paths at which the value has one of these strings. */
+function findStrings(value, strings, path = []) {
+  if (strings.has(value)) return [path];
+  const steps = Array.isArray(value) ? [...value.keys()] : isObject(value) ? Object.keys(value) : [];
+  return steps.flatMap((step) => findStrings(value[step], strings, [...path, step]));
+}
+
+/** Binary values stay binary when they are edited, and inside an array or a register also when they move. */
+function binaryAfterEdit(row, path, before, after) {
+  const paths = binaryPaths(row, path);
+  if (paths.length === 0) return [];
+  if (paths[0].length > 0) return findStrings(after, new Set(paths.map((inner) => valueAt(before, inner))));
+  if (typeof after !== 'string') return [];
+  if (!BASE64.test(after)) throw new Error(`${pathText(path)} is binary and needs Base64 text. To give it another type, remove it first.`);
+  return paths;
+}
+
+function changesOfField(row, path, before, after) {
+  if (isEqual(before, after)) return [];
+  if (after === undefined) return [{ kind: 'remove', path }];
+  if (before === undefined) return [{ kind: 'set', path, value: after }];
+  const type = hiddenType(row, path) ?? (isObject(before) ? 'MAP' : 'REGISTER');
+  if (type === 'COUNTER' || type === 'PN_COUNTER') return [increment(path, type, before, after)];
+  if (type !== 'MAP' && type !== 'ATTACHMENT') {
+    return [{ kind: 'set', path, value: after, type: 'REGISTER', binary: binaryAfterEdit(row, path, before, after) }];
+  }
+  if (!isObject(after)) return [{ kind: 'set', path, value: after, replacedType: type }];
+  if (type === 'ATTACHMENT') return [{ kind: 'set', path, value: after, type }];
+  const inner = changesOfFields(row, path, before, after);
+  // A map disappears with its last field, unless it is written as an empty one.
+  return Object.keys(after).length === 0 ? [...inner, { kind: 'set', path, value: after, type }] : inner;
+}
+
+function changesOfFields(row, path, before, after) {
+  const names = new Set([...Object.keys(before), ...Object.keys(after)]);
+  return [...names].flatMap((name) => changesOfField(row, [...path, name], fieldOf(before, name), fieldOf(after, name)));
+}
+
+/**
+ * @param {import('./rows.js').Row} row as it was when the edit began, so that what others have changed since is not undone
+ * @returns {Change[]}
+ * @throws {Error} if the edited document cannot be written
+ */
+export function changesOf(row, edited) {
+  if (!isObject(edited)) throw new Error('A document is a JSON object.');
+  if (!isEqual(row.document._id, edited._id)) throw new Error('The _id of a document cannot be changed. Insert a copy instead.');
+  return changesOfFields(row, [], row.document, edited);
+}

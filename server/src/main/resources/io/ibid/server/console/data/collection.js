@@ -1,0 +1,78 @@
+// One collection: its toolbar and filter, its documents, and the open document. All of this state is in the address.
+import { useEffect, useState } from 'preact/hooks';
+import { html } from '../html.js';
+import { stringify } from '../json.js';
+import { setParams } from '../router.js';
+import { can } from '../session.js';
+import { Button, Empty, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
+import { DocumentPane } from './document-pane.js';
+import { Documents } from './documents.js';
+import { InsertDialog } from './editor.js';
+import { ExportDialog } from './export.js';
+import { ImportDialog } from './import.js';
+
+const FORMS = [
+  { id: 'table', label: 'Table', icon: 'table' },
+  { id: 'tree', label: 'Tree', icon: 'braces' },
+];
+
+/** @returns {import('./statements.js').Selection} */
+function selectionOf(collection, { filter = '', conflicts, sort = '_id', order }) {
+  return { collection, filter: filter.trim(), onlyConflicts: conflicts === 'only', sort, isDescending: order === 'desc' };
+}
+
+const select = (changes) => setParams({ ...changes, at: null, atValue: null }, { replace: false });
+
+function Filter({ selection }) {
+  const [text, setText] = useState(selection.filter);
+  useEffect(() => setText(selection.filter), [selection.filter]);
+  function apply(event) {
+    event.preventDefault();
+    select({ filter: text.trim() });
+  }
+  return html`
+    <form class="toolbar data-filter" role="search" onSubmit=${apply}>
+      <${TextField} class="grow" label="Filter" hideLabel mono icon="filter" placeholder="Filter, such as color = 'blue' AND year > 2015" value=${text} onChange=${setText} />
+      ${text.trim() !== selection.filter && html`<${Button} type="submit">Apply<//>`}
+      <${Switch} label="Conflicts" value=${selection.onlyConflicts} onChange=${(isOn) => select({ conflicts: isOn ? 'only' : null })} />
+    </form>
+  `;
+}
+
+/** What a collection or a database without documents offers. `onOpen` gets the component of a dialog. */
+export function NoDocuments({ title, onOpen }) {
+  const action = html`
+    <div class="row">
+      <${Button} kind="primary" icon="plus" onClick=${() => onOpen(InsertDialog)}>Insert a document<//>
+      <${Button} icon="upload" onClick=${() => onOpen(ImportDialog)}>Import a file<//>
+    </div>
+  `;
+  return html`<${Empty} icon="table" title=${title} action=${can('write') && action}>Documents appear here as soon as an app writes them.<//>`;
+}
+
+export function Collection({ collection, params, onOpen }) {
+  const selection = selectionOf(collection, params);
+  const open = (dialog) => onOpen(dialog, selection);
+  const toolbar = html`
+    <${Segmented} label="Form" items=${FORMS} value=${params.as === 'tree' ? 'tree' : 'table'} onChange=${(as) => setParams({ as: as === 'tree' ? as : null })} />
+    <span class="grow" />
+    <div class="row">
+      <${Button} icon="download" onClick=${() => open(ExportDialog)}>Export<//>
+      ${can('write') &&
+      html`
+        <${Button} icon="upload" onClick=${() => open(ImportDialog)}>Import<//>
+        <${Button} kind="primary" icon="plus" onClick=${() => open(InsertDialog)}>Insert<//>
+      `}
+    </div>
+  `;
+  const empty = html`<${NoDocuments} title="This collection has no documents" onOpen=${open} />`;
+  return html`
+    <${Workspace} title=${collection} toolbar=${toolbar}>
+      <${Filter} selection=${selection} />
+      <div class="data-collection">
+        <${Documents} key=${stringify([selection, params.as ?? ''])} ...${{ selection, params, empty }} />
+        ${params.id && html`<${DocumentPane} key=${params.id} collection=${collection} documentKey=${params.id} />`}
+      </div>
+    <//>
+  `;
+}

@@ -1,0 +1,138 @@
+// The documents of one selection, with the bar below them.
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { execute } from '../api.js';
+import { quote } from '../dql.js';
+import { plural } from '../format.js';
+import { useAction, useLoad, useQuery } from '../hooks.js';
+import { html } from '../html.js';
+import { isEqual } from '../json.js';
+import { href, setParams } from '../router.js';
+import { can, identity } from '../session.js';
+import { Badge, Button, confirm, Empty, ErrorNotice, Loaded, Notice, toast } from '../ui/index.js';
+import { RowTable, RowTrees } from './row-views.js';
+import { useRowWindow } from './row-window.js';
+import { Scroller } from './scroller.js';
+import { conditionOf } from './statements.js';
+import { deleteDocuments } from './writes.js';
+
+const COUNT_EVERY_MS = 1000;
+
+/** Sorting more documents than this without an index is slow enough to say so. */
+const UNINDEXED_DOCUMENTS = 50_000;
+
+/** The size of the collection, which the database knows without a scan. For restricted permissions it would scan, so they get none. */
+function useCount(collection) {
+  const count = async (signal) => (await execute(`SELECT COUNT(*) AS n FROM ${quote(collection)}`, {}, { signal })).items[0].n;
+  return useLoad(async (signal) => (identity().isRestricted ? undefined : count(signal)), [collection], { everyMs: COUNT_EVERY_MS }).data;
+}
+
+function IndexAdvice({ collection, sort, count }) {
+  const indexes = useQuery('SELECT fields FROM system:indexes WHERE `collection` = :collection', { collection });
+  const create = useAction(async () => {
+    await execute(`CREATE INDEX ${quote(`by_${sort}`)} ON ${quote(collection)} (${quote(sort)})`);
+    indexes.reload();
+  });
+  if (!indexes.data || indexes.data.some(({ fields }) => isEqual(fields[0].key, [sort]))) return null;
+  return html`
+    <div class="data-advice">
+      <${Notice}>Without an index, sorting by <code>${sort}</code> reads all ${plural(count, 'document')} for each page.<//>
+      ${can('admin') && html`<${Button} icon="bolt" busy=${create.isBusy} onClick=${create.run}>Create index<//>`}
+      <${ErrorNotice} error=${create.error} />
+    </div>
+  `;
+}
+
+/** @returns the `marks` of row-views.js */
+function useMarks() {
+  const [keys, setKeys] = useState(new Set());
+  const set = (changed, isMarked) => setKeys((old) => new Set(isMarked ? [...old, ...changed] : [...old].filter((key) => !changed.includes(key))));
+  return can('write') ? { keys, set } : null;
+}
+
+/** Resolves to whether the documents were deleted. */
+export function confirmDeletion(collection, keys) {
+  return confirm({
+    title: `Delete ${plural(keys.length, 'document')}?`,
+    message: `This deletes ${keys.length === 1 ? 'it' : 'them'} from ${collection} on every device, and cannot be undone.`,
+    action: 'Delete',
+    onConfirm: async () => toast(`Deleted ${plural(await deleteDocuments(collection, keys), 'document')}`),
+  });
+}
+
+function MarkActions({ collection, marks }) {
+  const keys = [...marks.keys];
+  const clear = () => marks.set(keys, false);
+  return html`
+    <span>${keys.length} selected</span>
+    <${Button} small icon="trash" onClick=${async () => (await confirmDeletion(collection, keys)) && clear()}>Delete selected<//>
+    <${Button} small kind="ghost" onClick=${clear}>Clear<//>
+  `;
+}
+
+function describeSize(page, count, isFiltered) {
+  if (page.isFirst && page.isLast) return plural(page.rows.length, isFiltered ? 'matching document' : 'document');
+  if (count === undefined) return '';
+  return isFiltered ? `Filtered from ${plural(count, 'document')}` : plural(count, 'document');
+}
+
+/** The position is in the address as `at` and `atValue`, the cursor of the first visible row. */
+const cursorIn = ({ at, atValue = '' }) => (at ? { id: at, value: atValue } : null);
+
+/** Returns the function that writes a cursor into the address. A cursor that gets there otherwise, as by the back button, moves the window. */
+function usePositionInAddress(params, rowWindow) {
+  const written = useRef(cursorIn(params));
+  useEffect(() => {
+    if (isEqual(cursorIn(params), written.current)) return;
+    written.current = cursorIn(params);
+    rowWindow.moveTo(written.current, 'top');
+  }, [params.at, params.atValue]);
+  return (cursor) => {
+    if (isEqual(cursor, written.current)) return;
+    written.current = cursor;
+    setParams({ at: cursor?.id, atValue: cursor?.value });
+  };
+}
+
+/** The key of this component must change with the selection. `empty` is shown for a collection without documents. */
+export function Documents({ selection, params, empty }) {
+  const { collection, sort } = selection;
+  const rowWindow = useRowWindow(selection, cursorIn(params));
+  const onSettle = usePositionInAddress(params, rowWindow);
+  const count = useCount(collection);
+  const marks = useMarks();
+  const isFiltered = conditionOf(selection) !== '';
+  const { error } = rowWindow.page;
+
+  function show(page) {
+    if (page.isFirst && page.rows.length === 0) {
+      if (!isFiltered) return empty;
+      const action = html`<${Button} onClick=${() => setParams({ filter: null, conflicts: null }, { replace: false })}>Show all documents<//>`;
+      return html`<${Empty} icon="search" title="No document matches" action=${action}>Those that come to match appear here at once.<//>`;
+    }
+    const status = html`
+      <div class="row grow">
+        ${marks?.keys.size > 0 ? html`<${MarkActions} ...${{ collection, marks }} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
+      </div>
+      <${Badge} dot tone=${error ? 'warning' : 'success'}>${error ? 'Reconnecting' : 'Live'}<//>
+    `;
+    const linkTo = (id) => href(['data', collection], { ...params, id });
+    const onSort = (name, isDescending) =>
+      setParams({ sort: name === '_id' ? null : name, order: isDescending ? 'desc' : null, at: null, atValue: null }, { replace: false });
+    return html`
+      <${Scroller} ...${{ rowWindow, page, sort, status, onSettle }}>
+        <${params.as === 'tree' ? RowTrees : RowTable} rows=${page.rows} openKey=${params.id} ...${{ selection, linkTo, marks, onSort }} />
+      <//>
+    `;
+  }
+
+  // A statement's error is shown in a fixed-width font, because its last line points at the place.
+  const isInvalidFilter = selection.filter && error?.code?.startsWith('query/') && !error.isForbidden;
+  return html`
+    <div class="data-documents">
+      ${sort !== '_id' && count > UNINDEXED_DOCUMENTS && html`<${IndexAdvice} ...${{ collection, sort, count }} />`}
+      ${isInvalidFilter
+        ? html`<div class="data-advice"><${Notice} tone="danger" title="The filter cannot be applied"><pre>${error.message.replace(/\(line \d+, column/, '(column')}</pre><//></div>`
+        : html`<${Loaded} resource=${rowWindow.page}>${show}<//>`}
+    </div>
+  `;
+}

@@ -1,0 +1,64 @@
+// A collection of any size is shown through a window: one live query for the rows from a cursor on. Scrolling moves the cursor.
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { execute } from '../api.js';
+import { useLiveQuery } from '../hooks.js';
+import { isEqual } from '../json.js';
+import { toRow } from './rows.js';
+import { cursorOf, selectBackwards, selectForwards } from './statements.js';
+
+export const WINDOW_ROWS = 150;
+
+const isTooLarge = (error) => error?.message.startsWith('query result is too large') ?? false;
+
+/** Keeps the objects of the rows that have not changed, so that they are not rendered again. */
+function reuseRows(items, previous = []) {
+  const known = new Map(previous.map((row) => [row.key, row]));
+  return items.map(toRow).map((row) => (isEqual(known.get(row.key), row) ? known.get(row.key) : row));
+}
+
+/**
+ * @typedef {object} Page the rows that are shown, which stay while those of a new position load
+ * @property {import('./rows.js').Row[]} rows
+ * @property {{cursor: ?import('./statements.js').Cursor, scrollTo?: 'top'|'bottom'}} position without `scrollTo`, the visible rows keep their place
+ * @property {number} size how many rows were requested
+ * @property {boolean} isFirst
+ * @property {boolean} isLast
+ */
+
+/**
+ * The component that calls this must have a key that changes with the selection.
+ *
+ * @param {import('./statements.js').Selection} selection
+ */
+export function useRowWindow(selection, initialCursor) {
+  const [position, setPosition] = useState({ cursor: initialCursor });
+  const [size, setSize] = useState(WINDOW_ROWS);
+  const { data: items, error, reload } = useLiveQuery(...selectForwards(selection, position.cursor, size));
+
+  const shown = useRef();
+  shown.current = useMemo(() => {
+    if (!items) return shown.current;
+    return { rows: reuseRows(items, shown.current?.rows), position, size, isFirst: position.cursor === null, isLast: items.length < size };
+  }, [items, position]);
+
+  const canShrink = isTooLarge(error) && size > 2;
+  useEffect(() => {
+    if (canShrink) setSize(Math.max(2, Math.floor(size / 4)));
+  }, [error]);
+
+  /** Begins the window `count` rows before a cursor, or before the end if it is null. A later move wins over this one. */
+  async function moveBefore(cursor, count, scrollTo) {
+    const limit = cursor ? count + 1 : count;
+    const { items: earlier } = await execute(...selectBackwards(selection, cursor, limit));
+    const start = earlier.length < limit ? null : cursorOf(toRow(earlier.at(-1)), selection.sort);
+    setPosition((latest) => (latest === position ? { cursor: start, scrollTo } : latest));
+  }
+
+  return {
+    /** @type {import('../hooks.js').Resource} of a `Page` */
+    page: { data: shown.current, error: canShrink ? undefined : error, reload },
+    isLoading: !items,
+    moveTo: (cursor, scrollTo) => setPosition({ cursor, scrollTo }),
+    moveBefore,
+  };
+}

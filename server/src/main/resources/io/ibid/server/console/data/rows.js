@@ -1,0 +1,66 @@
+// A document as the Data view reads it, and the keys by which statements and addresses refer to it.
+import { isEqual, parse, stringify, typeOf } from '../json.js';
+
+/** @typedef {Array<string|number>} Path the names and array indexes that lead to a value */
+
+/**
+ * @typedef {object} Row
+ * @property {object} document
+ * @property {Array<{path: Path, type: string}>} types the result of `field_types`
+ * @property {Array<{path: Path, values: Array<{value: *, type: string, author: string, time: number}>}>} conflicts the result of `conflicts`
+ * @property {string} key the document's id, as `encodeKey` writes it
+ */
+
+/** @typedef {{value: *, binary: Path[]}} Key a value, with the paths of the Base64 texts in it that stand for binary values */
+
+export const isObject = (value) => typeOf(value) === 'object';
+
+/** The field of an object. Unlike `object[name]`, it finds nothing for `constructor` or `__proto__` unless the document has it. */
+export const fieldOf = (object, name) => (Object.hasOwn(object, name) ? object[name] : undefined);
+
+export const valueAt = (value, path) => path.reduce((inner, step) => (inner instanceof Object ? fieldOf(inner, step) : undefined), value);
+
+export const startsWith = (path, prefix) => prefix.every((step, index) => step === path[index]);
+
+/** `engine.kw`, for people. */
+export const pathText = (path) => path.join('.');
+
+/** The type that the value's JSON does not show, if there is one. */
+export const hiddenType = (row, path) => row.types.find((entry) => isEqual(entry.path, path))?.type;
+
+export const hasConflict = (row, path) => row.conflicts.some((conflict) => startsWith(conflict.path, path));
+
+/** The paths of the binary values at or below `path`, relative to it. */
+export function binaryPaths(row, path) {
+  return row.types.filter((entry) => entry.type === 'BINARY' && startsWith(entry.path, path)).map((entry) => entry.path.slice(path.length));
+}
+
+/** @returns {Key} */
+export const keyAt = (row, name) => ({ value: fieldOf(row.document, name), binary: binaryPaths(row, [name]) });
+
+/** The key's JSON, and on a second line its binary paths if it has any. A missing value has no text. */
+export const encodeKey = ({ value, binary }) => (value === undefined ? '' : stringify(value) + (binary.length > 0 ? `\n${stringify(binary)}` : ''));
+
+/**
+ * Text that is no JSON is taken as a string, so that an id can be typed into the address without quotes.
+ *
+ * @returns {Key}
+ */
+export function decodeKey(text) {
+  if (!text) return { value: undefined, binary: [] };
+  const [value, binary = '[]'] = text.split('\n');
+  try {
+    return { value: parse(value), binary: [...parse(binary)] };
+  } catch {
+    return { value: text, binary: [] };
+  }
+}
+
+/** @returns {Row} of an item that a SELECT of statements.js has returned */
+export function toRow(item) {
+  const row = { document: item['~document'], types: item['~types'] ?? [], conflicts: item['~conflicts'] ?? [] };
+  return { ...row, key: encodeKey(keyAt(row, '_id')) };
+}
+
+/** The id as people read it: a string without its quotes. */
+export const idText = (id) => (typeof id === 'string' && id !== '' ? id : stringify(id));

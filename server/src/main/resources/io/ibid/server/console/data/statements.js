@@ -1,0 +1,92 @@
+// Builds the statements that read. Names are quoted and values are arguments; only the user's own filter is DQL text.
+import { quote, quotePath } from '../dql.js';
+import { isEqual } from '../json.js';
+import { decodeKey, encodeKey, isObject, keyAt } from './rows.js';
+
+/**
+ * Which documents of a collection are shown, and in which order.
+ *
+ * @typedef {{collection: string, filter: string, onlyConflicts: boolean, sort: string, isDescending: boolean}} Selection
+ */
+
+/** @typedef {{id: string, value: string}} Cursor a place in the order: a document's id and its sort field, as `encodeKey` writes them */
+
+/** Collects the arguments of one statement. */
+export class Arguments {
+  values = {};
+
+  /**
+   * Returns the expression for a value. JSON cannot carry binary values, so these are decoded by the statement.
+   *
+   * @param {import('./rows.js').Path[]} binary the paths of the Base64 texts in the value that stand for them
+   */
+  add(value, binary = []) {
+    if (binary.length === 0) {
+      const name = `v${Object.keys(this.values).length}`;
+      this.values[name] = value;
+      return `:${name}`;
+    }
+    const inner = (step) => this.add(value[step], binary.filter((path) => isEqual(path[0], step)).map((path) => path.slice(1)));
+    if (Array.isArray(value)) return `[${[...value.keys()].map(inner).join(', ')}]`;
+    if (isObject(value)) return `{${Object.keys(value).map((name) => `${this.add(name)}: ${inner(name)}`).join(', ')}}`;
+    return `base64_decode(${this.add(value)})`;
+  }
+
+  /** @param {string} text as `encodeKey` writes it */
+  addKey(text) {
+    const { value, binary } = decodeKey(text);
+    return this.add(value ?? null, binary);
+  }
+}
+
+/** A path that begins with its collection, which a field with the collection's name needs. */
+export const qualified = (collection, path) => quotePath([collection, ...path]);
+
+export const isDocument = (collection, key, args) => `${qualified(collection, ['_id'])} = ${args.addKey(key)}`;
+
+function selectRows(collection) {
+  const name = quote(collection);
+  return `SELECT ${name} AS \`~document\`, field_types(${name}) AS \`~types\`, conflicts(${name}) AS \`~conflicts\` FROM ${name}`;
+}
+
+export function selectDocument(collection, key) {
+  const args = new Arguments();
+  return [`${selectRows(collection)} WHERE ${isDocument(collection, key, args)}`, args.values];
+}
+
+/** The DQL condition of a selection; empty for all documents. The filter has lines of its own, so that a comment in it ends there. */
+export function conditionOf({ collection, filter, onlyConflicts }) {
+  return [filter && `(\n${filter}\n)`, onlyConflicts && `conflicts(${quote(collection)}) IS NOT MISSING`].filter(Boolean).join(' AND ');
+}
+
+/** @returns {Cursor} */
+export const cursorOf = (row, sort) => ({ id: row.key, value: sort === '_id' ? '' : encodeKey(keyAt(row, sort)) });
+
+/**
+ * The condition for the cursor's document and those behind it. Arrays are compared because values of different types compare only there.
+ * In an array a missing field equals NULL, although it sorts after NULL, so these two need conditions of their own.
+ */
+function keyset({ collection, sort }, cursor, isDescending, args) {
+  const comparison = isDescending ? '<=' : '>=';
+  const [id, field] = [qualified(collection, ['_id']), qualified(collection, [sort])];
+  const cursorId = args.addKey(cursor.id);
+  const byId = `[${id}] ${comparison} [${cursorId}]`;
+  if (sort === '_id') return byId;
+  if (!cursor.value) return isDescending ? `(${field} IS NOT MISSING OR ${byId})` : `${field} IS MISSING AND ${byId}`;
+  const byBoth = `[${field}, ${id}] ${comparison} [${args.addKey(cursor.value)}, ${cursorId}]`;
+  if (cursor.value !== 'null') return byBoth;
+  return isDescending ? `${field} IS NOT MISSING AND ${byBoth}` : `(${field} IS MISSING OR ${byBoth})`;
+}
+
+function selectFrom(select, selection, cursor, isDescending, limit) {
+  const args = new Arguments();
+  const conditions = [conditionOf(selection), cursor && keyset(selection, cursor, isDescending, args)].filter(Boolean);
+  const order = [...new Set([selection.sort, '_id'])].map((name) => qualified(selection.collection, [name]) + (isDescending ? ' DESC' : ''));
+  return [`${select}${conditions.length > 0 ? ' WHERE ' : ''}${conditions.join(' AND ')} ORDER BY ${order.join(', ')} LIMIT ${limit}`, args.values];
+}
+
+/** The statement and arguments for `limit` rows from the cursor on, or from the start if it is null. */
+export const selectForwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, selection.isDescending, limit);
+
+/** Likewise for the rows up to the cursor or the end, last one first. */
+export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, !selection.isDescending, limit);

@@ -1,0 +1,94 @@
+// The statements with which the Data view writes.
+import { execute, request } from '../api.js';
+import { quote } from '../dql.js';
+import { startsWith } from './rows.js';
+import { Arguments, isDocument, qualified } from './statements.js';
+
+const NOT_WRITTEN = 'Nothing was written: the document has been deleted, or this key may not write it.';
+
+/** `(a MAP (b REGISTER))` for fields given as `{path, type}`. */
+function declarations(fields) {
+  const declared = [...Map.groupBy(fields, ({ path }) => path[0])].map(([name, named]) => {
+    const inner = named.filter(({ path }) => path.length > 1).map(({ path, type }) => ({ path: path.slice(1), type }));
+    return `${quote(name)} ${inner.length > 0 ? `MAP ${declarations(inner)}` : named[0].type}`;
+  });
+  return `(${declared.join(', ')})`;
+}
+
+function updateOf(collection, fields) {
+  const typed = fields.filter(({ type }) => type);
+  return typed.length > 0 ? `UPDATE COLLECTION ${quote(collection)} ${declarations(typed)}` : `UPDATE ${quote(collection)}`;
+}
+
+/** Writes changes in one transaction, and returns whether the document was written. */
+async function update(collection, key, changes) {
+  const args = new Arguments();
+  function clause(keyword, kind, operation) {
+    const parts = changes.filter((change) => change.kind === kind).map((change) => qualified(collection, change.path) + operation(change));
+    return parts.length > 0 ? ` ${keyword} ${parts.join(', ')}` : '';
+  }
+  const statement =
+    updateOf(collection, changes) +
+    clause('APPLY', 'increment', ({ type, value }) => ` ${type === 'COUNTER' ? 'INCREMENT' : 'PN_INCREMENT'} BY ${args.add(value)}`) +
+    clause('SET', 'set', ({ value, binary }) => ` = ${args.add(value, binary)}`) +
+    clause('UNSET', 'remove', () => '') +
+    ` WHERE ${isDocument(collection, key, args)}`;
+  return (await execute(statement, args.values)).mutatedDocumentIds.length > 0;
+}
+
+/**
+ * A statement may change a path only once. So a second one removes the hidden old value of a field whose type has changed, and writes a map
+ * whose fields were all removed.
+ *
+ * @param {import('./changes.js').Change[]} changes
+ */
+export async function saveChanges(collection, key, changes) {
+  const emptiedMaps = changes.filter((change) => changes.some((other) => other !== change && startsWith(other.path, change.path)));
+  const first = changes.filter((change) => !emptiedMaps.includes(change));
+  const oldValues = changes.filter(({ replacedType }) => replacedType).map(({ path, replacedType }) => ({ kind: 'remove', path, type: replacedType }));
+  const second = [...emptiedMaps, ...oldValues];
+  if (!(await update(collection, key, first))) throw new Error(NOT_WRITTEN);
+  if (second.length > 0) await update(collection, key, second);
+}
+
+/**
+ * Keeps one of a field's concurrent values and discards the others. The statement copies the value itself, which keeps it exact, and does
+ * nothing if the value has been overwritten meanwhile.
+ */
+export async function chooseValue(collection, key, { path, values }, chosen) {
+  const args = new Arguments();
+  const field = qualified(collection, path);
+  const each = `\`~each\` IN siblings(${field})`;
+  const isChosen = ['author', 'time', 'type'].map((name) => `\`~each\`.${name} = ${args.add(chosen[name])}`).join(' AND ');
+  const where = `WHERE ${isDocument(collection, key, args)} AND ANY ${each} SATISFIES ${isChosen} END`;
+  const otherTypes = new Set(values.map(({ type }) => type).filter((type) => type !== chosen.type));
+  const statements = [...otherTypes].map((type) => `${updateOf(collection, [{ path, type }])} UNSET ${field} ${where}`);
+  if (values.some((other) => other !== chosen && other.type === chosen.type)) {
+    const value = `(ARRAY \`~each\`.value FOR ${each} WHEN ${isChosen} END)[0]`;
+    statements.push(`${updateOf(collection, [{ path, type: chosen.type }])} SET ${field} = ${value} ${where}`);
+  }
+  for (const statement of statements) {
+    const { mutatedDocumentIds } = await execute(statement, args.values);
+    if (mutatedDocumentIds.length === 0) throw new Error('The value was not kept: the field has changed meanwhile, or this key may not write it.');
+  }
+}
+
+/** Returns the ids of the new documents. */
+export async function insertDocuments(collection, documents) {
+  return (await execute(`INSERT INTO ${quote(collection)} DOCUMENTS (:documents)`, { documents })).mutatedDocumentIds;
+}
+
+/** Returns how many documents were deleted. */
+export async function deleteDocuments(collection, keys) {
+  const args = new Arguments();
+  const ids = keys.map((key) => args.addKey(key)).join(', ');
+  const { mutatedDocumentIds } = await execute(`DELETE FROM ${quote(collection)} USE IDS LIST [${ids}]`, args.values);
+  if (mutatedDocumentIds.length === 0) throw new Error(NOT_WRITTEN);
+  return mutatedDocumentIds.length;
+}
+
+/** Uploads a file, and returns its attachment token. */
+export async function uploadAttachment(file) {
+  const { id, len } = await request('api/v5/attachments/upload', { body: file, headers: { 'Content-Type': 'application/octet-stream' } });
+  return { id, len, metadata: { name: file.name } };
+}
