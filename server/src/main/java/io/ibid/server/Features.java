@@ -14,6 +14,7 @@ import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.Readiness;
 import io.ibid.server.admin.RevocationsHandler;
+import io.ibid.server.admin.SettingsHandler;
 import io.ibid.server.api.AttachmentHandler;
 import io.ibid.server.api.LegacyHandler;
 import io.ibid.server.api.MeshHandler;
@@ -179,6 +180,7 @@ final class Features {
         routes.add(Route.database(GET, "/api/v5/backup", Role.ADMIN, new BackupHandler(databases, audit)::send));
         routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
         routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
+        routes.add(Route.database(GET, "/api/v5/settings", Role.ADMIN, SettingsHandler::list));
         routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, new AuditHandler(audit)::list));
         for (String path : List.of("/openapi.json", "/api/v2/swagger.json", "/api/v4|v5/swagger.json")) {
             routes.add(Route.server(GET, path, Role.NONE, OpenApiHandler::send));

@@ -580,6 +580,17 @@ paths:
         '400': {$ref: '#/components/responses/Invalid'}
         <<: *errors
 
+  /api/v5/settings:
+    get:
+      operationId: listSettings
+      tags: [operations]
+      summary: Describe the system parameters
+      description: The statement `SHOW ALL` reads their values, and `ALTER SYSTEM` changes them.
+      x-role: admin
+      responses:
+        '200': {description: 'All parameters, by name.', content: {application/json: {schema: {$ref: '#/components/schemas/SettingList'}}}}
+        <<: *errors
+
   /api/v5/audit:
     get:
       operationId: listAuditEntries
@@ -1037,6 +1048,18 @@ components:
       type: object
       required: [status]
       properties: {status: {type: string, enum: [ready, starting, draining, read-only]}}
+    SettingList:
+      type: object
+      required: [settings]
+      properties: {settings: {type: array, items: {$ref: '#/components/schemas/Setting'}}}
+    Setting:
+      type: object
+      required: [name, default, values, effect]
+      properties:
+        name: {type: string}
+        default: {description: Any value.}
+        values: {type: string, description: 'The values that it takes, in words.'}
+        effect: {type: string, enum: [immediate, start, none], description: 'A change applies at once, can only be made at the start, or does nothing.'}
     AuditPage:
       type: object
       required: [items]

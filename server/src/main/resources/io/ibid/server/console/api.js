@@ -44,10 +44,11 @@ function disconnected() {
 }
 
 /** Awaits a step of `fetch`, which reports a network failure as a TypeError. */
-async function overNetwork(step) {
+async function overNetwork(step, signal) {
   try {
     return await step;
   } catch (error) {
+    signal?.throwIfAborted();
     throw error instanceof TypeError ? disconnected() : error;
   }
 }
@@ -91,9 +92,18 @@ export async function requestText(path, options) {
   return overNetwork((await send(path, options)).text());
 }
 
-/** Like `send`, but returns the body as a Blob. */
-export async function requestBlob(path, options) {
-  return overNetwork((await send(path, options)).blob());
+/** Like `send`, but returns the body as a Blob. The further option `onProgress` is called with the number of bytes received so far. */
+export async function requestBlob(path, { onProgress, ...options } = {}) {
+  const { body, headers } = await send(path, options);
+  let received = 0;
+  const counter = new TransformStream({
+    transform(chunk, controller) {
+      received += chunk.length;
+      onProgress?.(received);
+      controller.enqueue(chunk);
+    },
+  });
+  return overNetwork(new Response(body.pipeThrough(counter), { headers }).blob(), options.signal);
 }
 
 /** Like `send`, but returns the parsed JSON body. */

@@ -5,6 +5,9 @@ const relative = new Intl.RelativeTimeFormat('en-US', { numeric: 'auto' });
 /** `1,000,000` */
 export const formatCount = (count) => whole.format(count);
 
+/** `0.333`, `12,300`: three significant digits. */
+export const formatRounded = (number) => rounded.format(number);
+
 /** `1 document`, `2 documents` */
 export const plural = (count, one, many = `${one}s`) => `${formatCount(count)} ${Number(count) === 1 ? one : many}`;
 

@@ -81,12 +81,12 @@ export async function restoreSession() {
   }
 }
 
-/** The console of another database of this server. */
-export const databaseUrl = (id) => new URL(`${identity().isDatabaseInPath ? '..' : '.'}/${id}/`, location.href);
+/** The page's URL without the database, with a slash at the end. */
+export const serverUrl = () => new URL(identity().isDatabaseInPath ? '..' : '.', location.href);
 
 /** Opens the console of another database with the same key. */
 export function openDatabase(id, link = '#/') {
-  const url = databaseUrl(id);
+  const url = new URL(`${id}/`, serverUrl());
   sessionStorage.setItem(storageName(url), apiKey.get());
   location.assign(url + link);
 }

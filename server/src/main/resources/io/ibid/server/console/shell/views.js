@@ -35,11 +35,11 @@ function LazyView({ route }) {
   return View ? html`<${View} route=${route} />` : html`<${Loading} />`;
 }
 
-/** Leads to the mesh, or to the code that connects an app while the database is empty. */
+/** Leads to the mesh, or to the code that connects an app while the database has neither documents nor remote peers. */
 function Home() {
   const first = useLoad(async (signal) => {
-    const { items } = await execute('SELECT name FROM system:collections', {}, { signal });
-    return items.some(({ name }) => !name.startsWith('system:')) ? 'mesh' : 'start';
+    const results = await Promise.all(['collections', 'sync_peers'].map((name) => execute(`SELECT _id FROM system:${name} LIMIT 1`, {}, { signal })));
+    return results.some(({ items }) => items.length > 0) ? 'mesh' : 'start';
   }, []);
   const view = first.error?.isForbidden ? 'data' : first.data;
   useEffect(() => {

@@ -1,0 +1,52 @@
+import { request } from '../api.js';
+import { plural } from '../format.js';
+import { useLoad } from '../hooks.js';
+import { html } from '../html.js';
+import { Badge, Card, CodeBlock, Empty, JsonTree, Loaded, Notice, Page, Properties } from '../ui/index.js';
+
+const TYPES = { webhook: 'Webhook', oidc: 'OpenID Connect', development: 'Development' };
+
+const WEBHOOK_OPTIONS = '--auth-webhook NAME=https://auth.example.com/ibid --webhook-secret-file FILE';
+const OIDC_OPTIONS = '--oidc-issuer NAME=https://id.example.com --oidc-audience NAME=AUDIENCE --oidc-permissions NAME=FILE';
+
+function Details({ provider }) {
+  const { type, requiresToken, origin, secretCount, issuer, audience, permissions } = provider;
+  if (type === 'development') {
+    const who = requiresToken ? 'Every device that presents the token of --dev-token' : 'Every device on the same machine, with any token,';
+    return html`<${Notice} tone="warning">${who} may read and write all documents. Use a provider in production.<//>`;
+  }
+  const entries = [
+    ['Service', origin],
+    ['Requests', type === 'webhook' ? (secretCount > 0 ? `signed with ${plural(secretCount, 'secret')}` : 'not signed') : null],
+    ['Issuer', issuer],
+    ['Audience', audience],
+    ['Permissions', permissions && html`<${JsonTree} value=${permissions} openDepth=${4} />`],
+  ];
+  return html`<${Properties} entries=${entries} />`;
+}
+
+function ProviderList({ providers }) {
+  if (providers.length === 0) {
+    return html`<${Card} flush><${Empty} icon="user" title="No device can log in">Add a provider, or start with --dev-token.<//><//>`;
+  }
+  return providers.map(
+    (provider) => html`
+      <${Card} key=${provider.name} title=${provider.name} actions=${html`<${Badge}>${TYPES[provider.type]}<//>`}><${Details} provider=${provider} /><//>
+    `,
+  );
+}
+
+export function Providers() {
+  const resource = useLoad(async (signal) => (await request('api/v5/auth/providers', { signal })).providers, []);
+  return html`
+    <${Page} title="Login providers" description="A provider decides who a device's user is, and which documents the device may read and write.">
+      <${Loaded} resource=${resource}>${(providers) => html`<${ProviderList} providers=${providers} />`}<//>
+      <${Card} title="Add a provider" description="Providers belong to the server's configuration. Restart ibid serve with these options.">
+        <div class="stack">
+          <div class="admin-captioned"><h3>Your own service</h3><${CodeBlock} label="Options of a webhook" text=${WEBHOOK_OPTIONS} /></div>
+          <div class="admin-captioned"><h3>OpenID Connect</h3><${CodeBlock} label="Options of OpenID Connect" text=${OIDC_OPTIONS} /></div>
+        </div>
+      <//>
+    <//>
+  `;
+}
