@@ -21,16 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only while the link's queue is short.
- * The limit follows the link's speed and is about ten milliseconds of data, so that no document waits longer behind attachments. Loop only.
+ * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only when the link's pacing
+ * has room for it, so that no document waits long behind attachments. Loop only.
  */
 final class AttachmentSender {
     private static final Logger LOG = Logs.of(AttachmentSender.class);
-
-    private static final int QUEUED_BYTES_MIN = 16 << 10;
-
-    private static final long QUICK_MS = 5;
-    private static final long SLOW_MS = 40;
 
     private final ChannelLink link;
     private final Fetches fetches;
@@ -41,8 +36,6 @@ final class AttachmentSender {
     private @Nullable Piece piece;
     private @Nullable Served served;
     private boolean reads;
-    private long queuedBytesMax = 64 << 10;
-    private long filledAtMs;
     private boolean closed;
 
     /** @param isHere whether the whole content was here when the want was last renewed */
@@ -187,14 +180,6 @@ final class AttachmentSender {
     // ---- responses
 
     void drained() {
-        if (piece != null) {
-            long ms = now() - filledAtMs;
-            if (ms <= QUICK_MS) {
-                queuedBytesMax = ChannelThreshold.ATTACHMENT_LINK_QUEUE_BYTES.cap(queuedBytesMax * 2);
-            } else if (ms >= SLOW_MS) {
-                queuedBytesMax = Math.max(queuedBytesMax / 2, QUEUED_BYTES_MIN);
-            }
-        }
         pump();
     }
 
@@ -203,19 +188,17 @@ final class AttachmentSender {
         if (closed) {
             return;
         }
-        if (link.queuedBytes() == 0) {
-            filledAtMs = now();
-        }
-        while (link.queuedBytes() < queuedBytesMax && advance()) {
-            Piece now = piece;
-            if (now != null) {
-                link.send(now.next(
-                        ChannelThreshold.ATTACHMENT_FAST_LINK_BYTES.isReachedBy(queuedBytesMax)
-                                ? Shape.CHUNK_BYTES
-                                : BlobCodec.PIECE_BYTES));
-            }
+        while (hasRoom() && advance()) {
+            link.sendBulk(Objects.requireNonNull(piece).next(link.bulkAllowance()));
         }
         read();
+    }
+
+    /** Sending can end the session, which closes this sender. */
+    private boolean hasRoom() {
+        return !closed
+                && link.bulkAllowance() > 0
+                && !ChannelThreshold.ATTACHMENT_LINK_QUEUE_BYTES.isReachedBy(link.queuedBytes());
     }
 
     /** Whether there is a piece to send. */

@@ -19,8 +19,6 @@ import java.util.List;
  */
 final class BlobCodec {
     static final int TTL_MAX = 5;
-    /** So much of a chunk is in one frame, that documents need not wait for a whole one. */
-    static final int PIECE_BYTES = 16 << 10;
 
     private static final int SKIPPABLE_FROM = 128;
     private static final int PATH_BYTES_MAX = 64 * TreeHash.BYTES;

@@ -33,8 +33,21 @@ public interface ChannelLink {
     /** Queues one frame; no effect after the session has ended. */
     void send(byte[] frame);
 
-    /** The bytes queued on the link, on all channels. Bulk data is sent only while this is low, so that documents do not wait behind it. */
+    /** The bytes queued on the link, on all channels. */
     long queuedBytes();
+
+    /**
+     * The most bytes that the next piece of bulk data may have, so that documents do not wait behind it. If it is 0, the handler gets
+     * {@code drained} once there is room.
+     */
+    default int bulkAllowance() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** As {@link #send}, and counts the frame against {@link #bulkAllowance}. */
+    default void sendBulk(byte[] frame) {
+        send(frame);
+    }
 
     /** Whether the sync scope of the collection includes the remote peer. */
     boolean isInScope(String collection);

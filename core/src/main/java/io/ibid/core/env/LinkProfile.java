@@ -1,20 +1,27 @@
 package io.ibid.core.env;
 
-/** How a session uses a kind of link. The constants are in order of preference: two peers keep only their best link. */
+/**
+ * How a session uses a kind of link. The constants are in order of preference: two peers keep only their best link. No profile names a
+ * speed, because pacing measures it.
+ */
 public enum LinkProfile {
     /** TCP, with or without TLS. */
-    LAN(Integer.MAX_VALUE, Long.MAX_VALUE),
+    LAN(Integer.MAX_VALUE, Long.MAX_VALUE, 0, 100),
     /** A WebSocket, which often leads through proxies or the internet. */
-    WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE),
+    WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE, 0, 100),
     /** A radio or a serial line of some 20 kB/s, which may stall for seconds. */
-    BLUETOOTH_LE(512, 64 << 10);
+    BLUETOOTH_LE(512, 64 << 10, 100, 250);
 
     private final int frameBytes;
     private final long creditBytes;
+    private final long batchWindowMs;
+    private final int keepalivePercent;
 
-    LinkProfile(int frameBytes, long creditBytes) {
+    LinkProfile(int frameBytes, long creditBytes, long batchWindowMs, int keepalivePercent) {
         this.frameBytes = frameBytes;
         this.creditBytes = creditBytes;
+        this.batchWindowMs = batchWindowMs;
+        this.keepalivePercent = keepalivePercent;
     }
 
     /** Higher is better. */
@@ -30,5 +37,15 @@ public enum LinkProfile {
     /** How far a sender may be ahead of what its receiver has staged. The settings of sync may allow less. */
     public long creditBytes() {
         return creditBytes;
+    }
+
+    /** How long changes are batched while the previous unit is unanswered. The settings of sync may ask for longer. */
+    public long batchWindowMs() {
+        return batchWindowMs;
+    }
+
+    /** The keepalive interval and timeout, in percent of the standard ones. */
+    public int keepalivePercent() {
+        return keepalivePercent;
     }
 }

@@ -25,8 +25,6 @@ import org.slf4j.Logger;
 final class Admission {
     private static final Logger log = Logs.of(Admission.class);
 
-    private static final String DUPLICATE = "there is another link between the two peers";
-
     private final PeerKey self;
     private final Clock clock;
     private final StoreIdRenewal storeIdRenewal;
@@ -81,11 +79,7 @@ final class Admission {
                     penaltyMs);
             return;
         }
-        for (Session other : ofPeer) {
-            if (other != session && !other.isEnded()) {
-                resolveDuplicate(session, other, peer);
-            }
-        }
+        DuplicateLinks.resolve(self, session, remote, ofPeer);
     }
 
     /** Resume tokens are kept by store id. A peer that took another's id could move that token past changes that it may not write. */
@@ -114,20 +108,5 @@ final class Admission {
                 FaultCode.COPY,
                 "two peers run with the same device key " + self + "; delete ditto_auth in the copied folder");
         storeIdRenewal.request("another process runs with its device key");
-    }
-
-    /**
-     * Keeps the connection that the peer with the smaller key dialed. If one peer dialed both, only that peer knows which is alive: it
-     * keeps the older one, and the other peer serves both until then.
-     */
-    private void resolveDuplicate(Session newer, Session older, PeerKey peer) {
-        boolean hasSmallerKey = self.compareTo(peer) < 0;
-        boolean dialedNewer = newer.link().isDialler();
-        boolean dialedOlder = older.link().isDialler();
-        if (dialedNewer != dialedOlder) {
-            (dialedNewer == hasSmallerKey ? older : newer).fail(FaultCode.DUPLICATE, DUPLICATE);
-        } else if (dialedNewer) {
-            newer.fail(FaultCode.DUPLICATE, DUPLICATE);
-        }
     }
 }

@@ -195,6 +195,16 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     }
 
     @Override
+    public boolean hasWorseLink(Session session, RemotePeer remote) {
+        return DuplicateLinks.hasWorse(session, remote, with(remote.peerKey()));
+    }
+
+    @Override
+    public void replaceWorseLinks(Session session, RemotePeer remote) {
+        DuplicateLinks.replaceWorse(session, remote, with(remote.peerKey()));
+    }
+
+    @Override
     public void onError(Session session, FaultCode code, String text, boolean isFromRemote) {
         Dialer dialer = dialerOf(session);
 
@@ -251,7 +261,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
             rejections.add(session.link().remoteAddress(), remote == null ? null : remote.peerKey(), failure);
         }
         Dialer dialer = dialerOf(session);
-        if (remote != null) {
+        // The end of a duplicate must not wake the dialers on standby: their duplicates would wake each other for ever.
+        if (remote != null
+                && (session.error() != FaultCode.DUPLICATE
+                        || with(remote.peerKey()).isEmpty())) {
             dialers.values().forEach(any -> any.onPeerDisconnected(remote.peerKey()));
         }
         if (dialer != null) {

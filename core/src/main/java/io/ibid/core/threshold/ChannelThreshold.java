@@ -76,8 +76,6 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_READ_AHEAD_CHUNKS(Range.tunable(8, 1, 2)),
     /** Bytes of attachments that may wait on the fastest link. */
     ATTACHMENT_LINK_QUEUE_BYTES(Range.tunable(1 << 20, 16 << 10, 128 << 10)),
-    /** Bytes that a link must be allowed to queue before a whole chunk is sent as one frame. */
-    ATTACHMENT_FAST_LINK_BYTES(Range.tunable(256 << 10, 16 << 10, 64 << 10)),
 
     // ---- presence
 

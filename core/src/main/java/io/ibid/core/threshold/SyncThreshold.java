@@ -104,10 +104,10 @@ public enum SyncThreshold implements Threshold {
 
     /** The bytes queued on a link above which the sender stops reading documents. */
     LINK_QUEUE_BYTES(Range.tunable(256 << 10, 200, 4_000)),
-    /** A link that drains within this time is given more of a backfill at once. */
-    LINK_FAST_DRAIN_MS(Range.limit(5)),
-    /** A link that takes this long to drain is given less of a backfill at once. */
-    LINK_SLOW_DRAIN_MS(Range.tunable(40, 6, 10)),
+    /** The queueing delay that backfills and attachments may cause; on a link with a longer round trip, that round trip. */
+    PACING_DELAY_MS(Range.tunable(20, 1, 8)),
+    /** The age from which the round trip of an empty link is measured again. */
+    PACING_REMEASURE_MS(Range.tunable(10_000, 5, 200)),
     /** The idle time after which a sender resets its dictionaries to save memory. */
     IDLE_DICTIONARY_MS(Range.tunable(10_000, 0, 1_000)),
     /** The largest buffer that an empty lane keeps. */

@@ -2,6 +2,7 @@ package io.ibid.simulation.network;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class SimulatedNetwork {
     private final long latencyUsMax;
     private final long bytesPerSecond;
     private final SortedMap<String, Port> ports = new TreeMap<>();
+    private final SortedMap<String, Route> routes = new TreeMap<>();
     private final TreeSet<String> cut = new TreeSet<>();
     private final List<End> ends = new ArrayList<>();
     private long frames;
@@ -85,6 +87,21 @@ public final class SimulatedNetwork {
         ports.put(address, port);
     }
 
+    /** Makes the route's address dialable. */
+    public Route add(Route route) {
+        routes.put(route.address, route);
+        return route;
+    }
+
+    /** Frames that are sent over the route from now on wait this long behind those before them. */
+    public void stall(Route route, long ms) {
+        for (End end : ends) {
+            if (route.equals(end.route)) {
+                end.sendingUntilUs = Math.max(end.sendingUntilUs, time.nowUs()) + ms * 1_000;
+            }
+        }
+    }
+
     public void tap(Tap seen) {
         tap = seen;
     }
@@ -114,12 +131,14 @@ public final class SimulatedNetwork {
 
     /** The network as one process sees it. */
     public Links links(String from, Port process) {
-        return (address, dialler) -> time.after(latencyUs(), () -> {
+        return (dialled, dialler) -> time.after(latencyUs(), () -> {
+            Route route = routes.get(dialled);
+            String address = route == null ? dialled : route.target;
             Port target = ports.get(address);
             if (!process.isUp()) {
                 return;
             }
-            if (target == null || !target.isUp() || isApart(from, address)) {
+            if (target == null || !target.isUp() || isApart(from, address) || (route != null && !route.isUp())) {
                 time.after(isApart(from, address) ? DIAL_TIMEOUT_US : latencyUs(), () -> {
                     if (process.isUp()) {
                         dialler.failed("cannot connect to " + address);
@@ -127,8 +146,8 @@ public final class SimulatedNetwork {
                 });
                 return;
             }
-            End near = new End(from, address, true, process);
-            End far = new End(address, from, false, target);
+            End near = new End(from, address, true, process, route);
+            End far = new End(address, from, false, target, route);
             near.other = far;
             far.other = near;
             ends.add(near);
@@ -215,11 +234,15 @@ public final class SimulatedNetwork {
         private final String remote;
         private final boolean dialler;
         private final Port process;
+        private final @Nullable Route route;
         private final Consumer<byte[]> listener;
         private @Nullable End other;
         private Link.@Nullable Handler handler;
         private boolean open = true;
         private boolean closing;
+        /** Whether a frame was lost while the route was down. Nothing arrives after it. */
+        private boolean isSevered;
+
         private long sent;
         private long received;
         private long queued;
@@ -227,7 +250,8 @@ public final class SimulatedNetwork {
         private long lastArrivalUs;
         private final List<byte[]> held = new ArrayList<>();
 
-        End(String local, String remote, boolean dialler, Port process) {
+        End(String local, String remote, boolean dialler, Port process, @Nullable Route route) {
+            this.route = route;
             this.local = local;
             this.remote = remote;
             this.dialler = dialler;
@@ -256,17 +280,22 @@ public final class SimulatedNetwork {
             sent += FRAME_HEADER_BYTES + frame.length;
             queued += frame.length;
             byte[] copy = Arrays.copyOf(frame, frame.length);
-            tap.sent(local, remote, copy);
+            tap.sent(route == null ? local : local + " by " + route.address, remote, copy);
             listener.accept(copy);
-            sendingUntilUs = Math.max(sendingUntilUs, time.nowUs()) + frame.length * 1_000_000L / bytesPerSecond;
-            long arrivalUs = Math.max(lastArrivalUs, sendingUntilUs + latencyUs());
+            if (route != null) {
+                route.bytes += FRAME_HEADER_BYTES + frame.length;
+            }
+            long speed = route == null ? bytesPerSecond : route.bytesPerSecond;
+            sendingUntilUs = Math.max(sendingUntilUs, time.nowUs()) + frame.length * 1_000_000L / speed;
+            long arrivalUs = Math.max(lastArrivalUs, sendingUntilUs + (route == null ? latencyUs() : route.delayUs));
             lastArrivalUs = arrivalUs;
             End to = peer();
             time.after(arrivalUs - time.nowUs(), () -> to.arrive(copy));
         }
 
         private void arrive(byte[] frame) {
-            if (open) {
+            isSevered |= route != null && !route.isUp();
+            if (open && !isSevered) {
                 held.add(frame);
                 flow();
             }
@@ -295,7 +324,9 @@ public final class SimulatedNetwork {
                 long arrivalUs = Math.max(lastArrivalUs, time.nowUs() + latencyUs());
                 time.after(arrivalUs - time.nowUs(), () -> {
                     end(reason);
-                    peer().end("closed by the partner");
+                    if (route == null || route.isUp()) {
+                        peer().end("closed by the partner");
+                    }
                 });
             }
         }
@@ -332,7 +363,12 @@ public final class SimulatedNetwork {
 
         @Override
         public long queuedBytes() {
-            return queued;
+            return route == null ? queued : 0;
+        }
+
+        @Override
+        public LinkProfile profile() {
+            return route == null ? LinkProfile.LAN : route.profile;
         }
 
         @Override

@@ -66,6 +66,11 @@ public record RemotePeer(
         return has(Message.Hello.ROUTING);
     }
 
+    /** Whether it keeps the better of two links, whoever dialed them. */
+    public boolean ranksLinks() {
+        return has(Message.Hello.RANKED_LINKS);
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

@@ -64,7 +64,7 @@ final class ProgressiveApplier {
         if (writer.isBusy() || held.isBusy()) {
             return;
         }
-        long batchBytesMin = context.host().config().creditBytes() / BATCHES_PER_CREDIT_WINDOW;
+        long batchBytesMin = context.session().creditBytes(context.host().config()) / BATCHES_PER_CREDIT_WINDOW;
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.isProgressive()
                     && lane.staging().bytes() >= batchBytesMin

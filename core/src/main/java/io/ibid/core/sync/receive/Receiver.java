@@ -86,7 +86,7 @@ public final class Receiver {
         evictions = new EvictionReporter(context);
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
-        lanes = new ReceiveLanes(queries, host.config().creditBytes(), this::newStaging);
+        lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
         offers = new BackfillOffers(host.config(), queries);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);

@@ -6,6 +6,7 @@ import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -135,6 +136,17 @@ final class SendLanes {
     }
 
     // ---- state of all lanes
+
+    /** The live lane, then the backfills by how little they have sent. They share one pacing window, and a large one must not starve the rest. */
+    List<SendLane> inTurn() {
+        if (!hasBackfill()) {
+            return all;
+        }
+        return all.stream()
+                .sorted(Comparator.comparingLong(
+                        lane -> lane == live ? -1 : lane.stream().bytesSinceCut()))
+                .toList();
+    }
 
     boolean hasBackfill() {
         return all.size() > 1;

@@ -39,7 +39,6 @@ final class SendPump {
     private final RetainedOffers retained;
     private final DepartureTracker departures;
     private final HeldInquiry inquiry;
-    private final Pacer pacer = new Pacer(SyncThreshold.LINK_QUEUE_BYTES.value());
 
     private State state = State.STOPPED;
 
@@ -124,7 +123,6 @@ final class SendPump {
     }
 
     void onDrained() {
-        pacer.onDrained(context.nowMs());
         if (wakesOnDrain) {
             wakesOnDrain = false;
             wake();
@@ -167,10 +165,9 @@ final class SendPump {
     }
 
     private void advanceLanes(Published snapshot) {
-        boolean hasRoomForBackfills = pacer.hasRoom(session.queuedBytes(), context.nowMs());
-        wakesOnDrain |= !hasRoomForBackfills;
-
-        long batchMs = unit.batchDelayMs(context.host().config().batchWindowMs(), context.nowMs());
+        long windowMs = Math.max(
+                context.host().config().batchWindowMs(), session.profile().batchWindowMs());
+        long batchMs = unit.batchDelayMs(windowMs, context.nowMs());
         boolean isBatching = batchMs > 0;
         boolean areRetainedOffered = !isBatching && retained.offerNext(snapshot);
         if (isBatching) {
@@ -180,12 +177,16 @@ final class SendPump {
         }
 
         List<SendLane> atHead = new ArrayList<>(1);
-        for (SendLane lane : lanes.all()) {
-            if (lane == lanes.live() ? isBatching : !hasRoomForBackfills) {
+        List<SendLane> inTurn = lanes.inTurn();
+        for (SendLane lane : inTurn) {
+            if (lane == lanes.live() && isBatching) {
                 continue;
             }
             if (lane.advance(snapshot)) {
                 atHead.add(lane);
+                if (lane != lanes.live() && lane != inTurn.getLast()) {
+                    lane.stream().flush(snapshot); // before the next backfill takes all room
+                }
             } else if (!lane.isBlocked()) {
                 wake();
             }

@@ -64,7 +64,9 @@ final class SendStream {
         this.number = number;
         this.context = context;
         this.tagChanges = tagChanges;
-        this.chunkBytes = context.session().chunkBytesMax();
+        this.chunkBytes = Math.min(
+                context.host().config().chunkBytes(),
+                context.session().profile().frameBytes());
     }
 
     int number() {
@@ -78,6 +80,10 @@ final class SendStream {
     /** The sequence number of the last CHUNK. */
     long sequence() {
         return sentChunks;
+    }
+
+    long bytesSinceCut() {
+        return bytesSinceCut;
     }
 
     void on(Message.Mode mode) {
@@ -217,7 +223,12 @@ final class SendStream {
     }
 
     boolean maySend() {
-        return credit() > 0 && !context.setAside().isSaving();
+        return allowance() > 0 && !context.setAside().isSaving();
+    }
+
+    /** The most bytes of the next CHUNK. Backfills are paced too. */
+    private long allowance() {
+        return isLive() ? credit() : Math.min(credit(), context.session().bulkAllowance());
     }
 
     private int unsentBytes() {
@@ -239,7 +250,7 @@ final class SendStream {
         }
     }
 
-    /** Sends all unsent bytes. Returns false if a CUT must still wait, for credit or for the list of set-aside documents to be saved. */
+    /** Sends all unsent bytes. Returns false if a CUT must still wait, for credit, for pacing, or for the list of set-aside documents to be saved. */
     boolean flush(Published snapshot) {
         while (!isFlushed() && maySend()) {
             sendChunk(snapshot);
@@ -249,7 +260,7 @@ final class SendStream {
 
     private void sendChunk(Published snapshot) {
         int unsent = unsentBytes();
-        int length = (int) Math.min(Math.min(unsent, chunkBytes), credit());
+        int length = (int) Math.min(Math.min(unsent, chunkBytes), allowance());
         sentBytes += length;
         sentChunks++;
         bytesSinceCut += length;
@@ -259,6 +270,9 @@ final class SendStream {
         context.session()
                 .send(new Message.Chunk(
                         number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
+        if (!isLive()) {
+            context.session().onBulkSent(length);
+        }
     }
 
     void onCut() {

@@ -112,6 +112,17 @@ final class ChannelMultiplexer {
         }
 
         @Override
+        public int bulkAllowance() {
+            return session.bulkAllowance();
+        }
+
+        @Override
+        public void sendBulk(byte[] frame) {
+            send(frame);
+            session.event(() -> session.onBulkSent(frame.length));
+        }
+
+        @Override
         public long queuedBytes() {
             return session.link().queuedBytes();
         }

@@ -34,6 +34,7 @@ final class Handshake {
     private final Link link;
     private final byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
     private final long hlc;
+    private byte[] remoteNonce = new byte[0];
 
     /** The wall time in the remote peer's HELLO minus our monotonic time at its arrival; null before. */
     private @Nullable Long remoteClockOffsetMs;
@@ -79,6 +80,8 @@ final class Handshake {
                 | Message.Hello.LAZY
                 | Message.Hello.REFUSALS
                 | Message.Hello.LARGE_VECTORS
+                | Message.Hello.RANKED_LINKS
+                | Message.Hello.ROUTING
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                 | (host.config().compresses() ? Message.Hello.LZ4 : 0);
@@ -103,7 +106,7 @@ final class Handshake {
                     "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN
                             + " are required");
         }
-
+        remoteNonce = hello.nonce();
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
@@ -123,8 +126,9 @@ final class Handshake {
         }
     }
 
-    SessionKey sessionKey(Message.Hello hello) {
-        return link.isDialler() ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce);
+    /** Requires {@link #validate}. */
+    SessionKey sessionKey() {
+        return link.isDialler() ? new SessionKey(nonce, remoteNonce) : new SessionKey(remoteNonce, nonce);
     }
 
     /** How far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */

@@ -4,6 +4,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
@@ -45,6 +46,11 @@ public final class Session implements Link.Handler, SessionContext {
     private enum Phase implements CheckedPhase<Phase> {
         /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
         HANDSHAKE,
+        /**
+         * The remote peer is admitted, and this link is to replace a worse one. That one stays until the remote peer's next message shows
+         * that it has admitted this link too.
+         */
+        PROBATION,
         /** The remote peer is admitted, and both directions run. */
         OPEN,
         /** Nothing is sent or handled any more, but the link has not reported its close. */
@@ -55,8 +61,9 @@ public final class Session implements Link.Handler, SessionContext {
         public boolean canBecome(Phase next) {
             return switch (next) {
                 case HANDSHAKE -> false;
-                case OPEN -> this == HANDSHAKE;
-                case ENDED -> this == HANDSHAKE || this == OPEN;
+                case PROBATION -> this == HANDSHAKE;
+                case OPEN -> this == HANDSHAKE || this == PROBATION;
+                case ENDED -> this == HANDSHAKE || this == PROBATION || this == OPEN;
                 case CLOSED -> this == ENDED;
             };
         }
@@ -71,6 +78,7 @@ public final class Session implements Link.Handler, SessionContext {
     private final FrameReader in;
     private final Handshake handshake;
     private final Keepalive keepalive;
+    private final Pacer pacer;
     private final ChannelMultiplexer sideChannels;
     private Phase phase = Phase.HANDSHAKE;
 
@@ -97,7 +105,8 @@ public final class Session implements Link.Handler, SessionContext {
         this.in = new FrameReader(host.ablation());
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
-        this.keepalive = new Keepalive(nowMs());
+        this.keepalive = new Keepalive(link.profile(), nowMs());
+        this.pacer = new Pacer(host.env().clock(), this::send);
         event(() -> {
             send(handshake.hello());
             owner.sideChannels().forEach(channel -> out.addIntroduction(channel.introduction()));
@@ -155,6 +164,7 @@ public final class Session implements Link.Handler, SessionContext {
         event(() -> {
             keepalive.onFrameReceived(nowMs());
             if (ChannelMultiplexer.isSideChannel(frame)) {
+                endProbation();
                 sideChannels.received(frame);
                 return;
             }
@@ -215,14 +225,13 @@ public final class Session implements Link.Handler, SessionContext {
      */
     private void dispatch(Message message) {
         log.trace("Received from {}: {}", link.remoteAddress(), message);
+        if (!(message instanceof Message.Fault)) {
+            endProbation();
+        }
         switch (message) {
             case Message.Hello m -> onHello(m);
             case Message.Fault m -> onFault(m);
-            case Message.Ping m -> {
-                if (!m.isReply()) {
-                    send(new Message.Ping(true, m.payload()));
-                }
-            }
+            case Message.Ping m -> onPing(m);
             case Message.Subs m -> {
                 keepalive.restartHandshakeTimeout(nowMs());
                 sender().on(m);
@@ -270,7 +279,24 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         handshake.compareClocks(hello, peer);
-        SessionKey key = handshake.sessionKey(hello);
+        if (owner.hasWorseLink(this, peer)) {
+            phase = phase.transitionTo(Phase.PROBATION, this);
+            send(new Message.Ping(false, nowMs())); // the remote peer may be waiting for a message too
+        } else {
+            open(peer);
+        }
+    }
+
+    /** The worse links end first, so that this session resumes their backfills. */
+    private void endProbation() {
+        if (phase == Phase.PROBATION && remote != null) {
+            owner.replaceWorseLinks(this, remote);
+            open(remote);
+        }
+    }
+
+    private void open(RemotePeer peer) {
+        SessionKey key = handshake.sessionKey();
         directions = new Directions(
                 new Sender(host, this, peer, key, out),
                 new Receiver(host, owner.receivers(), this, peer, key),
@@ -279,6 +305,16 @@ public final class Session implements Link.Handler, SessionContext {
         receiver().start();
         sideChannels.open(this, peer);
         host.refreshStatus();
+    }
+
+    private void onPing(Message.Ping ping) {
+        if (!ping.isReply()) {
+            send(new Message.Ping(true, ping.payload()));
+        } else if (pacer.onResponse(ping.payload())) {
+            sender().wake();
+            // Queued behind the sender's step, so that backfills take the room before attachments do.
+            host.env().timers().after(0, () -> eventIfOpen(sideChannels::drained));
+        }
     }
 
     private void onFault(Message.Fault received) {
@@ -319,7 +355,8 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         out.add(passed);
-        if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())) {
+        if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())
+                || out.size() >= profile().frameBytes()) {
             flush();
         }
     }
@@ -334,8 +371,18 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     @Override
-    public int chunkBytesMax() {
-        return host.config().chunkBytes();
+    public LinkProfile profile() {
+        return link.profile();
+    }
+
+    @Override
+    public int bulkAllowance() {
+        return Math.min(pacer.allowance(), profile().frameBytes());
+    }
+
+    @Override
+    public void onBulkSent(int bytes) {
+        pacer.onSent(bytes);
     }
 
     @Override
@@ -348,7 +395,7 @@ public final class Session implements Link.Handler, SessionContext {
     /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets the receiver start work that is due. */
     private void tick() {
         boolean isOpen = phase == Phase.OPEN;
-        Keepalive.Verdict verdict = keepalive.check(nowMs(), isOpen, wasEstablished());
+        Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished());
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
         }

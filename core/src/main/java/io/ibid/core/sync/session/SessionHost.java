@@ -20,6 +20,12 @@ public interface SessionHost {
     /** The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the peer. */
     void onHello(Session session, RemotePeer remote, byte[] remoteNonce);
 
+    /** Whether another session with the remote peer runs on a link that this session's link should replace. */
+    boolean hasWorseLink(Session session, RemotePeer remote);
+
+    /** Both peers have admitted the session. Ends those that {@link #hasWorseLink} means. */
+    void replaceWorseLinks(Session session, RemotePeer remote);
+
     /** An ERROR was received or is about to be sent. */
     void onError(Session session, FaultCode code, String text, boolean isFromRemote);
 

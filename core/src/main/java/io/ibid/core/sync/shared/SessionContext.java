@@ -1,5 +1,6 @@
 package io.ibid.core.sync.shared;
 
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
@@ -17,8 +18,18 @@ public interface SessionContext {
     /** Queues a message. It is sent at the end of the current event, or earlier if the frame is full. */
     void send(Message message);
 
-    /** The most bytes of a lane's stream that one CHUNK may carry. */
-    int chunkBytesMax();
+    LinkProfile profile();
+
+    /** How far the remote peer may be ahead of what we have staged. */
+    default long creditBytes(SyncConfig config) {
+        return Math.min(config.creditBytes(), profile().creditBytes());
+    }
+
+    /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is room. */
+    int bulkAllowance();
+
+    /** Counts a piece that was sent against {@link #bulkAllowance}. */
+    void onBulkSent(int bytes);
 
     /** The bytes that the link has accepted but not sent yet. */
     long queuedBytes();

@@ -68,6 +68,8 @@ public sealed interface Message {
         public static final long RESURRECTS = 128;
         /** The peer has a login or issues them. It exchanges revocations, and vouches for references to attachments. */
         public static final long LOGINS = 256;
+        /** Of two links to one remote peer, the peer keeps the one with the better profile, whoever dialed it. */
+        public static final long RANKED_LINKS = 2048;
         /** The peer relays circuits. A server accepts the presence records of its devices. */
         public static final long ROUTING = 512;
 

@@ -1,0 +1,162 @@
+package io.ibid.core.sync.session;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.sync.shared.CheckedPhase;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Paces the bulk data of one link, which is backfills and attachments, so that a live change never waits long behind it. Loop only.
+ *
+ * <p>The link's own queue says little, because socket buffers, proxies and radios hide seconds of data. So the pacer keeps a congestion
+ * window from end to end. It follows bulk data with PINGs, called probes. The response to a probe shows that the data before it has arrived,
+ * and by how much the round trip exceeds that of the empty link. The window is sized to keep this queueing delay at a target, as in TCP
+ * Vegas. Only probes change the window, so an idle link keeps it.
+ */
+final class Pacer {
+    private static final long INITIAL_WINDOW_BYTES = 4 << 10;
+    private static final long MIN_WINDOW_BYTES = 2 << 10;
+    private static final int MIN_PIECE_BYTES = 512;
+    private static final int PROBES_PER_WINDOW = 4;
+    private static final long MAX_PROBE_DISTANCE_BYTES = 256 << 10;
+
+    /** A queueing delay below this fraction of the target shows no bottleneck yet, and the window grows by {@link #FAST_GROWTH}. */
+    private static final int NEGLIGIBLE_DELAY_DIVISOR = 8;
+
+    private static final int FAST_GROWTH = 4;
+
+    private enum Phase implements CheckedPhase<Phase> {
+        /** The first window is not full yet. A small backfill needs no probe. */
+        STARTING,
+        /** Bulk data waits until the link is empty, so that the base round trip can be measured. */
+        DRAINING,
+        PACING;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return next == (this == DRAINING ? PACING : DRAINING);
+        }
+    }
+
+    /**
+     * @param position {@link #sentBytes} when the probe was sent
+     * @param bytesAhead the bulk data that was in flight then
+     */
+    private record Probe(long payload, long sentAtMs, long position, long bytesAhead) {}
+
+    private final Clock clock;
+    private final Consumer<Message> out;
+    private final Queue<Probe> probes = new ArrayDeque<>(1);
+    private Phase phase = Phase.STARTING;
+
+    /** Far from the payloads of keepalive PINGs, which are times. */
+    private long nextPayload = Long.MIN_VALUE;
+
+    // Totals of bulk data. Invariants: arrived <= probed <= sent, and a probe is in flight whenever the allowance is 0.
+    private long sentBytes;
+    private long probedBytes;
+    private long arrivedBytes;
+
+    private long windowBytes = INITIAL_WINDOW_BYTES;
+
+    /** The round trip of the empty link; 0 until it is measured. */
+    private long baseMs;
+
+    private long baseMeasuredAtMs;
+
+    Pacer(Clock clock, Consumer<Message> out) {
+        this.clock = clock;
+        this.out = out;
+    }
+
+    /** The most bytes that the next piece of bulk data may have; 0 if it must wait. */
+    int allowance() {
+        long room = windowBytes - (sentBytes - arrivedBytes);
+        if (phase == Phase.DRAINING || room <= 0) {
+            return 0;
+        }
+        long piece = phase == Phase.STARTING ? room : Math.min(room, windowBytes / PROBES_PER_WINDOW);
+        return Math.clamp(piece, MIN_PIECE_BYTES, Integer.MAX_VALUE);
+    }
+
+    /** Call it after a piece of bulk data was queued. */
+    void onSent(int bytes) {
+        sentBytes += bytes;
+        if (phase == Phase.STARTING && allowance() == 0) {
+            phase = phase.transitionTo(Phase.DRAINING, this);
+        }
+        probeIfDue();
+    }
+
+    /** Takes the response to any PING, and returns whether it has made room for bulk data. */
+    boolean onResponse(long payload) {
+        Probe probe = probes.peek();
+        if (probe == null || probe.payload() != payload) {
+            return false;
+        }
+        probes.remove();
+        arrivedBytes = probe.position();
+        long nowMs = clock.monotonicMs();
+        long roundTripMs = Math.max(1, nowMs - probe.sentAtMs());
+        baseMs = Math.min(baseMs, roundTripMs);
+        resize(probe.bytesAhead(), roundTripMs);
+        if (phase == Phase.PACING && SyncThreshold.PACING_REMEASURE_MS.isReachedBy(nowMs - baseMeasuredAtMs)) {
+            phase = phase.transitionTo(Phase.DRAINING, this); // the route may have become longer
+        }
+        if (phase == Phase.DRAINING && arrivedBytes == sentBytes) {
+            measureBase(roundTripMs, nowMs);
+        }
+        probeIfDue();
+        return allowance() > 0;
+    }
+
+    /** The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the target delay. */
+    private void resize(long bytes, long roundTripMs) {
+        if (bytes == 0) {
+            return;
+        }
+        long targetMs = Math.max(SyncThreshold.PACING_DELAY_MS.value(), baseMs);
+        long delayMs = roundTripMs - baseMs;
+        long fittingBytes = bytes * (baseMs + targetMs) / roundTripMs;
+        if (SyncThreshold.PACING_DELAY_MS.observe(delayMs > targetMs)) {
+            windowBytes = Math.clamp(fittingBytes, MIN_WINDOW_BYTES, windowBytes);
+        } else if (delayMs <= targetMs / NEGLIGIBLE_DELAY_DIVISOR) {
+            windowBytes = Math.max(windowBytes, FAST_GROWTH * bytes);
+        } else {
+            windowBytes = Math.max(windowBytes, Math.min(fittingBytes, 2 * bytes));
+        }
+    }
+
+    /** Sends a probe over the empty link. It can only lower the base from the last round trip, so a stall does not distort it much. */
+    private void measureBase(long lastRoundTripMs, long nowMs) {
+        baseMs = lastRoundTripMs;
+        baseMeasuredAtMs = nowMs;
+        phase = phase.transitionTo(Phase.PACING, this);
+        probe();
+    }
+
+    private void probeIfDue() {
+        long unprobed = sentBytes - probedBytes;
+        boolean isDue = phase == Phase.PACING
+                && unprobed >= Math.min(windowBytes / PROBES_PER_WINDOW, MAX_PROBE_DISTANCE_BYTES);
+        if (isDue || (unprobed > 0 && allowance() == 0)) {
+            probe();
+        }
+    }
+
+    private void probe() {
+        Probe probe = new Probe(nextPayload++, clock.monotonicMs(), sentBytes, sentBytes - arrivedBytes);
+        probes.add(probe);
+        probedBytes = sentBytes;
+        out.accept(new Message.Ping(false, probe.payload()));
+    }
+
+    @Override
+    public String toString() {
+        return "pacing=" + phase + " window=" + windowBytes + " in-flight=" + (sentBytes - arrivedBytes) + " base="
+                + baseMs + "ms";
+    }
+}
