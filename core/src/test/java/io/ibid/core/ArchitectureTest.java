@@ -53,7 +53,8 @@ class ArchitectureTest {
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put(
                 "sync", List.of("auth", "channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
-        IMPORTS.put("remote", List.of("auth", "channel", "value", "env"));
+        IMPORTS.put("route", List.of("auth", "channel", "mesh", "value", "env"));
+        IMPORTS.put("remote", List.of("auth", "channel", "route", "value", "env"));
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("revocation", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
@@ -71,6 +72,7 @@ class ArchitectureTest {
                         "query",
                         "remote",
                         "revocation",
+                        "route",
                         "settings",
                         "storage",
                         "store",

@@ -9,7 +9,8 @@ public enum ChannelId {
     PRESENCE(1, "presence"),
     ATTACHMENTS(2, "attachments"),
     REMOTE_QUERIES(3, "remote queries"),
-    REVOCATIONS(4, "revocations");
+    REVOCATIONS(4, "revocations"),
+    CIRCUITS(5, "circuits");
 
     public static final int HEADER_BYTES = 2;
 

@@ -13,7 +13,10 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.remote.RemoteQueries;
+import io.ibid.core.remote.RoutedQueries;
 import io.ibid.core.revocation.Revocations;
+import io.ibid.core.route.Circuits;
+import io.ibid.core.route.Tunnels;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.Commit;
@@ -48,6 +51,7 @@ public final class Database {
     private final Presence presence;
     private final ConnectionChooser chooser;
     private final RemoteQueries remoteQueries;
+    private final RoutedQueries routedQueries;
     private final ActiveSettings settings;
     private final SmallPeerInfo smallPeerInfo;
     private final Indexing indexing;
@@ -114,7 +118,11 @@ public final class Database {
                 new Revocations(env, localState, () -> sync.access().login().authorities(), this::endRevoked);
         sync.setRevocations(revocations::find);
         store.register(revocations);
-        List.of(attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
+        Circuits circuits = new Circuits(config.sync().peerKey(), config.sync().isServer());
+        this.routedQueries = new RoutedQueries(
+                remoteQueries,
+                new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
+        List.of(attachments, presence, remoteQueries, revocations, circuits).forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();
@@ -246,6 +254,11 @@ public final class Database {
     /** Loop, except for the list of connected peers. Queries from a server to its devices. */
     public RemoteQueries remoteQueries() {
         return remoteQueries;
+    }
+
+    /** Loop. Remote queries through relays, and between devices. */
+    public RoutedQueries routedQueries() {
+        return routedQueries;
     }
 
     /** Loop. The document in which this device describes itself to servers. */

@@ -177,7 +177,7 @@ public final class SmallPeerInfo {
                 .put("permissions", grant.permissions().toValue())
                 .put("recent_errors", figures.getOrDefault("recent_errors", Value.Array.EMPTY))
                 .put("peer_metadata", Json.parse(self.metadata()))
-                .put("identity_service_metadata", Value.Struct.EMPTY)
+                .put("identity_service_metadata", grant.metadata())
                 .put("metadata", Json.parse(now.metadata()))
                 .build();
     }

@@ -1,6 +1,7 @@
 package io.ibid.core.mesh;
 
 import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.LinkShare;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
@@ -14,16 +15,13 @@ import org.jspecify.annotations.Nullable;
  * half-open link costs one entry per known peer, however often the records change. Loop only.
  */
 final class RecordQueue {
-    private final ChannelLink link;
+    private final LinkShare link;
     private final Function<PeerKey, @Nullable SignedRecord> records;
     private SequencedSet<PeerKey> owners = new LinkedHashSet<>();
-    /** At most this much of what the link has queued is presence. */
-    private long queuedBytes;
-
     private boolean isWaitingForLink;
 
     RecordQueue(ChannelLink link, Function<PeerKey, @Nullable SignedRecord> records) {
-        this.link = link;
+        this.link = new LinkShare(link, ChannelThreshold.PRESENCE_FRAME_BYTES);
         this.records = records;
     }
 
@@ -40,7 +38,7 @@ final class RecordQueue {
         if (owners.isEmpty()) {
             return;
         }
-        while (!owners.isEmpty() && hasRoom()) {
+        while (!owners.isEmpty() && link.hasRoom()) {
             sendFrame();
         }
         isWaitingForLink = !owners.isEmpty();
@@ -50,15 +48,10 @@ final class RecordQueue {
     }
 
     void drained() {
-        queuedBytes = 0;
+        link.drained();
         if (isWaitingForLink) {
             flush();
         }
-    }
-
-    private boolean hasRoom() {
-        queuedBytes = Math.min(queuedBytes, link.queuedBytes());
-        return !ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(queuedBytes);
     }
 
     private void sendFrame() {
@@ -70,7 +63,6 @@ final class RecordQueue {
             }
         }
         if (!PresenceCodec.isEmpty(frame)) {
-            queuedBytes += frame.size();
             link.send(frame.toByteArray());
         }
     }

@@ -1,6 +1,5 @@
 package io.ibid.core.remote;
 
-import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayDeque;
@@ -14,7 +13,7 @@ import java.util.TreeMap;
 final class IncomingRequests {
 
     private final RemoteQueries queries;
-    private final ChannelLink link;
+    private final QueryLink link;
     private final Deque<RemoteMessage.Ask> queue = new ArrayDeque<>();
     /** The actions that cancel the running requests, by request number. */
     private final SortedMap<Long, Runnable> running = new TreeMap<>();
@@ -33,13 +32,13 @@ final class IncomingRequests {
         }
     }
 
-    IncomingRequests(RemoteQueries queries, ChannelLink link) {
+    IncomingRequests(RemoteQueries queries, QueryLink link) {
         this.queries = queries;
         this.link = link;
     }
 
     void admit(RemoteMessage.Ask request) {
-        if (!link.isServer() || !link.isDialler()) {
+        if (!link.acceptsRequests()) {
             refuse(request.number(), "this device accepts remote queries only from servers that it has dialled");
         } else if (queue.size() >= queries.queuedRequestsMax()) {
             refuse(
@@ -88,20 +87,22 @@ final class IncomingRequests {
     }
 
     private void refuse(long number, RemoteResponse.Failed response) {
-        link.send(RemoteCodec.frame(new RemoteMessage.Refuse(number, response)));
+        link.send(new RemoteMessage.Refuse(number, response));
     }
 
     void pump() {
-        while (!sending.isEmpty() && !ChannelThreshold.REMOTE_LINK_QUEUE_BYTES.isReachedBy(link.queuedBytes())) {
+        while (!sending.isEmpty()
+                && !ChannelThreshold.REMOTE_LINK_QUEUE_BYTES.isReachedBy(
+                        link.queuedBytes().getAsLong())) {
             Sending response = sending.getFirst();
             int end = response.sent + ChannelThreshold.REMOTE_PART_BYTES.cap(response.body.length - response.sent);
             boolean isLast = end == response.body.length;
-            link.send(RemoteCodec.frame(new RemoteMessage.Part(
-                    response.number, isLast, Arrays.copyOfRange(response.body, response.sent, end))));
+            byte[] part = Arrays.copyOfRange(response.body, response.sent, end);
             response.sent = end;
             if (isLast) {
                 sending.removeFirst();
             }
+            link.send(new RemoteMessage.Part(response.number, isLast, part)); // a tunnel may close within this call
         }
         startNext();
     }

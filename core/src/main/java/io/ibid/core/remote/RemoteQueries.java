@@ -15,8 +15,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Sends requests to remote peers and receives theirs. A device accepts requests only from a server that it has dialled itself, because any
- * peer that dials in can claim to be a server. Loop only, except for {@link #connectedPeers}.
+ * Sends requests to neighbours and receives theirs. On a link, a device accepts requests only from a server that it has dialled itself,
+ * because any peer that dials in can claim to be a server. All other requests are {@link RoutedQueries}. Loop only, except for {@link
+ * #connectedPeers}.
  */
 public final class RemoteQueries implements SideChannel {
 
@@ -37,7 +38,7 @@ public final class RemoteQueries implements SideChannel {
     private final LongSupplier queuedRequestsMax;
 
     /** Numbered in the order in which they connected. */
-    private final NavigableMap<Long, RemoteQueryPeer> peers = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Neighbour> peers = new ConcurrentSkipListMap<>();
 
     private long connections;
     private RequestHandler handler = RequestHandler.REJECT_ALL;
@@ -56,7 +57,7 @@ public final class RemoteQueries implements SideChannel {
     /** Any thread. The remote peers, in the order in which they connected. */
     public List<ConnectedPeer> connectedPeers() {
         return peers.values().stream()
-                .map(RemoteQueryPeer::link)
+                .map(neighbour -> neighbour.link)
                 .map(link -> new ConnectedPeer(link.peerKey(), link.grant()))
                 .toList();
     }
@@ -69,9 +70,9 @@ public final class RemoteQueries implements SideChannel {
      */
     public Runnable send(PeerKey to, RemoteRequest request, Limits limits, Consumer<RemoteResponse> done) {
         // Of several links to one peer, the newest is the live one.
-        for (RemoteQueryPeer peer : peers.descendingMap().values()) {
-            if (peer.link().peerKey().equals(to)) {
-                return peer.send(request, limits, done);
+        for (Neighbour neighbour : peers.descendingMap().values()) {
+            if (neighbour.link.peerKey().equals(to)) {
+                return neighbour.peer.send(request, limits, done);
             }
         }
         done.accept(
@@ -86,13 +87,38 @@ public final class RemoteQueries implements SideChannel {
 
     @Override
     public Handler open(ChannelLink link) {
-        RemoteQueryPeer peer = new RemoteQueryPeer(this, link);
-        peers.put(connections++, peer);
-        return peer;
+        Neighbour neighbour = new Neighbour(link);
+        peers.put(neighbour.number, neighbour);
+        return neighbour;
     }
 
-    void disconnected(RemoteQueryPeer peer) {
-        peers.values().remove(peer);
+    private final class Neighbour implements Handler {
+        private final long number = connections++;
+        private final ChannelLink link;
+        private final RemoteQueryPeer peer;
+
+        Neighbour(ChannelLink link) {
+            boolean isDialledServer = link.isServer() && link.isDialler();
+            this.link = link;
+            this.peer = new RemoteQueryPeer(
+                    RemoteQueries.this, new QueryLink(link::send, link::queuedBytes, isDialledServer));
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            peer.received(frame);
+        }
+
+        @Override
+        public void drained() {
+            peer.drained();
+        }
+
+        @Override
+        public void closed() {
+            peers.remove(number);
+            peer.close("the connection to the device was lost before it responded");
+        }
     }
 
     RequestHandler handler() {

@@ -1,7 +1,5 @@
 package io.ibid.core.remote;
 
-import io.ibid.core.channel.ChannelLink;
-import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -13,11 +11,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The remote queries on one link: tracks our pending requests, and passes those of the remote peer to {@link IncomingRequests}. Loop only. */
-final class RemoteQueryPeer implements SideChannel.Handler {
+/** The remote queries on one link or tunnel: tracks our pending requests, and passes those of the remote peer to {@link IncomingRequests}. Loop only. */
+final class RemoteQueryPeer {
 
     private final RemoteQueries queries;
-    private final ChannelLink link;
+    private final QueryLink link;
     private Map<Long, Pending> pending = Collections.emptyMap();
     /** Created at the first request, because most remote peers never send one. */
     private @Nullable IncomingRequests incoming;
@@ -28,17 +26,12 @@ final class RemoteQueryPeer implements SideChannel.Handler {
     private record Pending(
             RemoteQueries.Limits limits, ByteWriter body, Timers.Timer timer, Consumer<RemoteResponse> done) {}
 
-    RemoteQueryPeer(RemoteQueries queries, ChannelLink link) {
+    RemoteQueryPeer(RemoteQueries queries, QueryLink link) {
         this.queries = queries;
         this.link = link;
     }
 
-    ChannelLink link() {
-        return link;
-    }
-
-    @Override
-    public void received(byte[] frame) {
+    void received(byte[] frame) {
         switch (RemoteCodec.message(frame)) {
             case RemoteMessage.Ask request -> incoming().admit(request);
             case RemoteMessage.Cancel(long number) -> incoming().cancel(number);
@@ -56,20 +49,18 @@ final class RemoteQueryPeer implements SideChannel.Handler {
         return now;
     }
 
-    @Override
-    public void drained() {
+    void drained() {
         if (incoming != null) {
             incoming.pump();
         }
     }
 
-    @Override
-    public void closed() {
-        queries.disconnected(this);
+    /** Cancels the remote peer's requests, and fails ours with this reason. */
+    void close(String reason) {
         if (incoming != null) {
             incoming.close();
         }
-        RemoteResponse gone = failure("the connection to the device was lost before it responded");
+        RemoteResponse gone = failure(reason);
         List.copyOf(pending.keySet()).forEach(number -> complete(number, gone));
     }
 
@@ -88,18 +79,18 @@ final class RemoteQueryPeer implements SideChannel.Handler {
         Timers.Timer timer = queries.timers().after(limits.timeoutMs(), () -> timeOut(number, limits));
         pending = pending.isEmpty() ? new TreeMap<>() : pending;
         pending.put(number, new Pending(limits, new ByteWriter(), timer, done));
-        link.send(frame);
+        link.sender().accept(frame);
         return () -> {
             Pending open = pending.remove(number);
             if (open != null) {
                 open.timer().cancel();
-                link.send(RemoteCodec.frame(new RemoteMessage.Cancel(number)));
+                link.send(new RemoteMessage.Cancel(number));
             }
         };
     }
 
     private void timeOut(long number, RemoteQueries.Limits limits) {
-        link.send(RemoteCodec.frame(new RemoteMessage.Cancel(number)));
+        link.send(new RemoteMessage.Cancel(number));
         complete(number, failure("the device did not respond within " + limits.timeoutMs() / 1_000 + " s"));
     }
 
@@ -109,7 +100,7 @@ final class RemoteQueryPeer implements SideChannel.Handler {
             return; // cancelled while it was in flight
         }
         if (!open.limits().reserveBytes().test(part.bytes().length)) {
-            link.send(RemoteCodec.frame(new RemoteMessage.Cancel(part.number())));
+            link.send(new RemoteMessage.Cancel(part.number()));
             complete(
                     part.number(),
                     failure("the responses to this remote query take too much memory; LIMIT their rows"));
@@ -129,7 +120,7 @@ final class RemoteQueryPeer implements SideChannel.Handler {
         }
     }
 
-    private static RemoteResponse.Failed failure(String description) {
+    static RemoteResponse.Failed failure(String description) {
         return new RemoteResponse.Failed(ErrorCode.QUERY_EXECUTION.text(), description);
     }
 }

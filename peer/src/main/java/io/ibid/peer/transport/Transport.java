@@ -11,6 +11,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,6 +57,7 @@ public final class Transport implements Links, AutoCloseable {
     private final Executor soon;
     private final String peerKey;
     private final Tls tls;
+    private final TunnelTls tunnelTls;
     private final Logins logins;
     private @Nullable HttpClient client;
     /** Null: the system's CAs. */
@@ -115,6 +117,7 @@ public final class Transport implements Links, AutoCloseable {
         this.soon = soon;
         this.peerKey = peerKey;
         this.tls = new Tls(device, peerKey, shared);
+        this.tunnelTls = new TunnelTls(device, peerKey, shared, this::identity);
         this.logins = new Logins(new LoginClient(this::client, databaseId, device, peerKey), this::onIdentityChanged);
     }
 
@@ -144,6 +147,11 @@ public final class Transport implements Links, AutoCloseable {
         if (client != null) {
             client.shutdownNow();
         }
+    }
+
+    /** Secures tunnels with the credentials that secure this peer's links. */
+    public TunnelSecurity tunnelSecurity() {
+        return tunnelTls;
     }
 
     /** The logins at servers. */

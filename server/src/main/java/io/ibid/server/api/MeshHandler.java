@@ -11,10 +11,7 @@ public final class MeshHandler {
     public static void send(Exchange exchange) {
         requireAccess(exchange.principal());
         OpenDatabase database = exchange.database().open();
-        exchange.sendJson(
-                200,
-                database.mesh()
-                        .document(database.options().server(), database.sync().remotePeers()));
+        exchange.sendJson(200, database.mesh().document(database.options().server()));
     }
 
     /** Names and metadata of devices belong to no document, so permissions cannot select among them. */

@@ -113,15 +113,34 @@ record PeerStatus(
                 .build();
     }
 
+    /** Counts the documents that the peer lacks; null if its subscriptions are unknown. */
+    @Nullable
+    BacklogEstimate backlog(Published now) {
+        if (session == null && lanes.isEmpty()) {
+            return null;
+        }
+        BacklogEstimate unacknowledged = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
+        long documents = unacknowledged.documents();
+        long bytes = unacknowledged.bytes();
+        for (BacklogEstimate.Position lane : lanes) {
+            if (lane.commit() < now.commitId() || lane.document() != null) {
+                BacklogEstimate unsent = BacklogEstimate.beyond(now, lane, storeId, SyncThreshold.LAG_DOCUMENTS);
+                documents += unsent.documents();
+                bytes += unsent.bytes();
+            }
+        }
+        return new BacklogEstimate(documents, bytes);
+    }
+
     /** The row of {@code system:sync_peers}. */
-    Value.Struct row(Published now) {
+    Value.Struct row(Published now, @Nullable BacklogEstimate backlog) {
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("_id", Value.of(key.toString()))
                 .put("store_id", Value.of(storeId.toString()))
                 .put("role", Value.of(isServer ? "server" : "peer"))
                 .put("status", Value.of(status))
                 .put("last_commit_acked", Value.of(syncedUpTo))
-                .put("lag", lag(now))
+                .put("lag", lag(now, backlog))
                 .put("sent", Value.of(sentBytes))
                 .put("received", Value.of(receivedBytes))
                 .put("last_error", lastError.isEmpty() ? Value.NULL : Value.of(lastError));
@@ -141,19 +160,11 @@ record PeerStatus(
         return row.build();
     }
 
-    private Value.Struct lag(Published now) {
+    private Value.Struct lag(Published now, @Nullable BacklogEstimate backlog) {
         Value.Struct.Builder lag =
                 Value.Struct.builder().put("commits", Value.of(Math.max(0, now.commitId() - syncedUpTo)));
-        BacklogEstimate unacknowledged = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
-        if (session != null || !lanes.isEmpty()) {
-            long documents = unacknowledged.documents();
-            long bytes = unacknowledged.bytes();
-            for (BacklogEstimate.Position lane : lanes) {
-                BacklogEstimate unsent = BacklogEstimate.beyond(now, lane, storeId, SyncThreshold.LAG_DOCUMENTS);
-                documents += unsent.documents();
-                bytes += unsent.bytes();
-            }
-            lag.put("documents", Value.of(documents)).put("bytes", Value.of(bytes));
+        if (backlog != null) {
+            lag.put("documents", Value.of(backlog.documents())).put("bytes", Value.of(backlog.bytes()));
         }
         return lag.build();
     }

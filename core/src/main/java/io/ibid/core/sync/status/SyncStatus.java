@@ -5,10 +5,14 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.send.BacklogEstimate;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -158,7 +162,10 @@ public final class SyncStatus {
         try (Published now = host.published()) {
             Snapshot current = snapshot;
             return AddressStatus.merge(
-                    current.peers().stream().map(peer -> peer.row(now)).toList(), current.addresses());
+                    current.peers().stream()
+                            .map(peer -> peer.row(now, peer.backlog(now)))
+                            .toList(),
+                    current.addresses());
         }
     }
 
@@ -166,6 +173,25 @@ public final class SyncStatus {
         try (Published now = host.published()) {
             return Authors.rows(now, snapshot.peers());
         }
+    }
+
+    /**
+     * The remote peers' rows of {@code system:sync_peers}, at a bounded cost. Backlogs are counted, those of connected peers first, until
+     * together they reach the limit for one. The lag of the remaining peers has only its commits.
+     */
+    public List<Value.Struct> peerOverview() {
+        List<PeerStatus> peers = new ArrayList<>(snapshot.peers());
+        peers.sort(Comparator.comparing(peer -> peer.session() == null));
+        List<Value.Struct> rows = new ArrayList<>(peers.size());
+        long counted = 0;
+        try (Published now = host.published()) {
+            for (PeerStatus peer : peers) {
+                BacklogEstimate backlog = SyncThreshold.LAG_DOCUMENTS.isReachedBy(counted) ? null : peer.backlog(now);
+                counted += backlog == null ? 0 : backlog.documents();
+                rows.add(peer.row(now, backlog));
+            }
+        }
+        return rows;
     }
 
     /** By collection, the evicted documents that are retained until a remote peer has their changes. */

@@ -5,7 +5,6 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What others are told about this device, and what it knows of them. Any thread; has no effect once the database is closed. */
@@ -39,13 +38,9 @@ public final class Mesh {
         return description;
     }
 
-    /**
-     * The document of {@code GET /api/v5/mesh}, which is computed by this call.
-     *
-     * @param syncPeers the rows of {@code system:sync_peers}
-     */
-    public Value.Struct document(boolean isServer, List<Value.Struct> syncPeers) {
-        return MeshDocument.of(database, isServer, description, syncPeers);
+    /** The document of {@code GET /api/v5/mesh}, which is computed by this call. */
+    public Value.Struct document(boolean isServer) {
+        return MeshDocument.of(database, isServer, description);
     }
 
     /** Who can be reached now, over however many peers. */

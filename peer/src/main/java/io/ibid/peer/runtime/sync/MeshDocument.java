@@ -54,11 +54,10 @@ final class MeshDocument {
         this.self = node(own.toString());
     }
 
-    static Value.Struct of(
-            Database database, boolean isServer, @Nullable PeerDescription description, List<Value.Struct> syncPeers) {
+    static Value.Struct of(Database database, boolean isServer, @Nullable PeerDescription description) {
         MeshDocument mesh = new MeshDocument(database.presence().own());
         mesh.describeSelf(isServer, description, database.presence().details());
-        syncPeers.forEach(mesh::addSyncPeer);
+        database.sync().status().peerOverview().forEach(mesh::addSyncPeer);
         database.presence().graph().others().forEach(mesh::addMember);
         for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
             if (!peer.grant().userId().isEmpty()) {
@@ -85,11 +84,10 @@ final class MeshDocument {
         return identity == null ? null : identity.asGrant();
     }
 
-    /** A row without a role is that of an address at which no peer has answered. */
     private void addSyncPeer(Value.Struct row) {
-        if (row.get("_id") instanceof Value.Text(String key) && row.get("role") instanceof Value.Text(String role)) {
+        if (row.get("_id") instanceof Value.Text(String key)) {
             Node peer = node(key);
-            peer.isServer = role.equals("server");
+            peer.isServer = row.get("role").equals(Value.of("server"));
             peer.sync = row;
             if (row.get("transport") instanceof Value.Text(String transport)) {
                 addLink(self, peer, transport, row);

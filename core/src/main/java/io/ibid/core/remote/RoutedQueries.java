@@ -1,0 +1,108 @@
+package io.ibid.core.remote;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.route.Tunnel;
+import io.ibid.core.route.TunnelSecurity;
+import io.ibid.core.route.Tunnels;
+import io.ibid.core.threshold.RouteThreshold;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges the requester by
+ * its present credential, whoever relays. Loop only.
+ */
+public final class RoutedQueries {
+    private final RemoteQueries queries;
+    private final Tunnels tunnels;
+    private int acceptedTunnels;
+
+    public RoutedQueries(RemoteQueries queries, Tunnels tunnels) {
+        this.queries = queries;
+        this.tunnels = tunnels;
+    }
+
+    /** Call it before {@link #send}. */
+    public void start(TunnelSecurity security) {
+        tunnels.start(security, this::accept);
+    }
+
+    /** As {@link RemoteQueries#send}. */
+    public Runnable send(
+            PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
+        Request outgoing = new Request();
+        tunnels.open(to, outgoing::attach, reason -> done.accept(RemoteQueryPeer.failure(reason)));
+        return outgoing.send(request, limits, done);
+    }
+
+    private final class Request {
+        private @Nullable Session session;
+
+        Tunnel.Handler attach(Tunnel tunnel) {
+            session = new Session(tunnel, false, () -> {});
+            return session;
+        }
+
+        /** Closing the tunnel cancels the request at the device. */
+        Runnable send(RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
+            Session opened = session;
+            if (opened == null) {
+                return () -> {};
+            }
+            Runnable cancel = opened.peer.send(request, limits, response -> {
+                opened.tunnel.close();
+                done.accept(response);
+            });
+            return () -> {
+                opened.tunnel.close();
+                cancel.run();
+            };
+        }
+    }
+
+    private Tunnel.Handler accept(Tunnel tunnel, Grant requester) {
+        if (!requester.permissions().remoteQuery() || !requester.permissions().readsEverything()) {
+            throw new IbidException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "a remote query needs the permissions remoteQuery and read.everything, which the login of "
+                            + requester.userId() + " does not both have");
+        }
+        if (RouteThreshold.ROUTED_REQUESTS.isReachedBy(acceptedTunnels)) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EXECUTION, "too many remote queries are running on the device; retry later");
+        }
+        acceptedTunnels++;
+        return new Session(tunnel, true, () -> acceptedTunnels--);
+    }
+
+    private final class Session implements Tunnel.Handler {
+        private final Tunnel tunnel;
+        private final RemoteQueryPeer peer;
+        private final Runnable onEnded;
+
+        Session(Tunnel tunnel, boolean acceptsRequests, Runnable onEnded) {
+            this.tunnel = tunnel;
+            this.peer = new RemoteQueryPeer(queries, new QueryLink(tunnel::send, tunnel::queuedBytes, acceptsRequests));
+            this.onEnded = onEnded;
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            peer.received(frame);
+        }
+
+        @Override
+        public void drained() {
+            peer.drained();
+        }
+
+        @Override
+        public void failed(String reason) {
+            onEnded.run();
+            peer.close(reason);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.ibid.core.route;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Revocation;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Offload;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.mesh.PresenceGraph;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens {@link Tunnel tunnels} to the peers of the presence graph, and accepts theirs. Loop only. */
+public final class Tunnels {
+
+    public interface Acceptor {
+        /**
+         * Takes a tunnel whose initiator is authenticated.
+         *
+         * @throws IbidException to reject it; the initiator is told the message
+         */
+        Tunnel.Handler accept(Tunnel tunnel, Grant initiator);
+    }
+
+    private final Circuits circuits;
+    private final Supplier<PresenceGraph> graph;
+    private final Function<Grant, @Nullable Revocation> revocations;
+    private final Clock clock;
+    private final Timers timers;
+    private final Offload offload;
+    private @Nullable TunnelSecurity security;
+    private @Nullable Acceptor acceptor;
+    private @Nullable Routes routes;
+
+    /** @param revocations returns a revocation of a grant; null if there is none */
+    public Tunnels(
+            Circuits circuits,
+            Supplier<PresenceGraph> graph,
+            Function<Grant, @Nullable Revocation> revocations,
+            Clock clock,
+            Timers timers,
+            Offload offload) {
+        this.circuits = circuits;
+        this.graph = graph;
+        this.revocations = revocations;
+        this.clock = clock;
+        this.timers = timers;
+        this.offload = new SerialOffload(offload);
+    }
+
+    /** Opens and accepts tunnels from now on. Without this call, the peer only relays. */
+    public void start(TunnelSecurity security, Acceptor acceptor) {
+        this.security = security;
+        this.acceptor = acceptor;
+        circuits.setAcceptor(leg -> {
+            boolean isOnDialledLink = leg.isOnDialledLink();
+            new Tunnel(this, leg, () -> security.accept(isOnDialledLink)).accept(timers);
+        });
+    }
+
+    /**
+     * Opens a tunnel. Exactly one of the callbacks is called, within this call.
+     *
+     * @param opened gets the tunnel, which takes frames once this call has returned, and returns its handler
+     * @param failed gets the reason why there is no route
+     */
+    public void open(PeerKey destination, Function<Tunnel, Tunnel.Handler> opened, Consumer<String> failed) {
+        TunnelSecurity tls = Objects.requireNonNull(security, "tunnels were not started");
+        Routes current = routes();
+        List<PeerKey> path = current.to(destination);
+        if (path.isEmpty()) {
+            failed.accept(current.whyNoRouteTo(destination));
+            return;
+        }
+        circuits.open(
+                path,
+                leg -> {
+                    Tunnel tunnel = new Tunnel(this, leg, () -> tls.connect(destination));
+                    tunnel.connect(opened.apply(tunnel));
+                },
+                end -> failed.accept(end.description()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // comparing two graphs costs as much as routing
+    private Routes routes() {
+        PresenceGraph now = graph.get();
+        if (routes == null || routes.graph() != now) {
+            routes = new Routes(now);
+        }
+        return routes;
+    }
+
+    /** @throws IbidException with the reason for the initiator */
+    Tunnel.Handler admit(Tunnel tunnel, Grant initiator) {
+        String ended = whyEnded(initiator);
+        if (ended != null) {
+            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "its login " + ended + "; log in again");
+        }
+        return Objects.requireNonNull(acceptor).accept(tunnel, initiator);
+    }
+
+    /** Completes the sentence "The login …"; null while it is valid. */
+    @Nullable
+    String whyEnded(Grant grant) {
+        if (grant.isExpiredAt(clock.wallMs())) {
+            return "has expired";
+        }
+        return revocations.apply(grant) == null ? null : "was revoked";
+    }
+
+    PeerKey own() {
+        return circuits.own();
+    }
+
+    Offload offload() {
+        return offload;
+    }
+}
