@@ -3,6 +3,7 @@ package io.ibid.cli;
 import io.ibid.cli.demo.Demo;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.server.ServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,8 +16,10 @@ import picocli.CommandLine.Option;
 /** {@code ./ibid demo}: a server and small peers that sync real documents. */
 @Command(
         name = "demo",
-        description =
-                "Run a server and small peers, sync real documents, make conflicting edits offline, and check that all converge.",
+        description = {
+            "Run a server and small peers, sync real documents, make conflicting edits offline, and check that all converge.",
+            "Then print a link that opens the console, and stay until Ctrl-C."
+        },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid demo --once")
 final class DemoCommand implements Callable<Integer> {
@@ -44,8 +47,9 @@ final class DemoCommand implements Callable<Integer> {
         if (peers < 3 || peers > Demo.peersMax()) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 3 to " + Demo.peersMax());
         }
-        String address = Address.of("--http", http).toString();
-        Demo.run(temporaryDirectory(), peers, address, Console.stdout(), once ? null : DemoCommand::stayForEver);
+        Address address = Address.of("--http", http);
+        ServerOptions server = new ServerOptions(address.host(), address.port());
+        Demo.run(temporaryDirectory(), peers, server, Console.stdout(), once ? null : DemoCommand::stayForEver);
         return 0;
     }
 

@@ -24,7 +24,8 @@ public final class Cable implements AutoCloseable {
     private volatile InetSocketAddress farEnd;
     private final ServerSocket nearEnd;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
     private final AtomicInteger links = new AtomicInteger();
     private final Passage passage;
     private volatile boolean cut;
@@ -73,7 +74,26 @@ public final class Cable implements AutoCloseable {
 
     /** Bytes of both directions since the start. */
     public long bytes() {
-        return bytes.get();
+        return sentBytes() + receivedBytes();
+    }
+
+    /** Bytes from the dialer to the far end since the start. */
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /** Bytes from the far end to the dialer since the start. */
+    long receivedBytes() {
+        return receivedBytes.get();
+    }
+
+    boolean isCut() {
+        return cut;
+    }
+
+    /** Whether a connection runs through the cable now. After {@link #mend}, that takes until the dialer retries. */
+    boolean isConnected() {
+        return !cut && !sockets.isEmpty();
     }
 
     /** How many links were made since the start, those that broke included. */
@@ -122,11 +142,11 @@ public final class Cable implements AutoCloseable {
             throw e;
         }
         links.incrementAndGet();
-        Thread.ofVirtual().start(() -> pump(near, far));
-        Thread.ofVirtual().start(() -> pump(far, near));
+        Thread.ofVirtual().start(() -> pump(near, far, sentBytes));
+        Thread.ofVirtual().start(() -> pump(far, near, receivedBytes));
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, AtomicLong bytes) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
             InputStream in = from.getInputStream();

@@ -6,6 +6,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.core.value.Value;
+import io.ibid.server.ServerOptions;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class Demo {
      *
      * @param stay called at the end with everything still up; null: the processes are ended
      */
-    public static void run(Path directory, int peers, String http, PrintWriter out, @Nullable Runnable stay) {
+    public static void run(Path directory, int peers, ServerOptions http, PrintWriter out, @Nullable Runnable stay) {
         out.println("Starting a server and " + peers + " small peers, each a process of its own …");
         out.flush();
         try (Network network = new Network(directory)) {
@@ -146,9 +147,11 @@ public final class Demo {
     private void invite() {
         Member server = network.members().getFirst();
         Member ben = network.member("ben");
+        Note.write(server, "Pizza");
         String access = " --api-key " + network.apiKey();
         out.println();
-        out.println("ready http=" + server.url() + " peer=" + server.peerAddress() + " database=demo");
+        out.println(
+                "ready http=" + server.url() + " peer=" + server.peerAddress() + " database=" + DemoServer.DATABASE);
         for (Member member : network.members()) {
             out.printf("  %-8s %s%n", member.name(), member.url());
         }
@@ -160,6 +163,9 @@ public final class Demo {
         out.println(program + " dql --url " + server.url() + access
                 + " \"SELECT _id, name FROM features WHERE _id = 'css.properties.gap'\"");
         out.println(program + " status --url " + server.url() + access);
+        out.println();
+        out.println("Open the console, cut a link and make a conflict of your own:");
+        out.println("  " + server.url() + "/#key=" + network.apiKey());
         out.flush();
     }
 

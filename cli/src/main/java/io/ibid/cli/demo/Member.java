@@ -3,105 +3,37 @@ package io.ibid.cli.demo;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A server or peer that runs as a process of its own, driven over HTTP. */
+/** The server or a peer of the demo, driven over HTTP. Any thread. */
 final class Member implements AutoCloseable {
-    private static final Pattern READY = Pattern.compile("ready http=(\\S+) peer=(\\S+) database=\\S+");
-
-    /** How this JVM was told to find its classes, and what to be silent about. */
-    private static final List<String> INHERITED =
-            List.of("--", "-Xlog", "-Xshare", "-XX:SharedArchiveFile", "-XX:+UseCompactObjectHeaders");
-
     private final String name;
-    private final Process process;
-    private final String url;
-    private final String peerAddress;
+    private final Endpoint endpoint;
     private final HttpStatementClient client;
+    private final Value peerKey;
 
-    private Member(String name, Process process, String url, String peerAddress, String apiKey) {
+    /** Takes over the endpoint, and closes it if it does not respond. */
+    Member(String name, Endpoint endpoint, String apiKey) {
         this.name = name;
-        this.process = process;
-        this.url = url;
-        this.peerAddress = peerAddress;
-        this.client = new HttpStatementClient(new ApiClient(url, null, apiKey));
-    }
-
-    /**
-     * Starts a process and waits until it serves.
-     *
-     * @param arguments of {@code ibid}, from the command's name on
-     * @param log where its stderr goes
-     */
-    static Member start(String name, String apiKey, Path log, List<String> arguments) {
+        this.endpoint = endpoint;
+        ApiClient api = new ApiClient(endpoint.url(), null, apiKey);
+        this.client = new HttpStatementClient(api);
         try {
-            Process process = new ProcessBuilder(command(arguments))
-                    .redirectError(log.toFile())
-                    .start();
-            try {
-                BufferedReader out =
-                        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-                Matcher ready = ready(out, name, log);
-                Thread.ofVirtual().start(() -> out.lines().forEach(line -> {}));
-                return new Member(name, process, ready.group(1), ready.group(2), apiKey);
-            } catch (Throwable e) {
-                end(process);
-                throw e;
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + name, e);
+            this.peerKey = api.call("GET", "whoami", null).get("peerKey");
+        } catch (RuntimeException e) {
+            close();
+            throw e;
         }
     }
 
-    /** The line that says that it serves. Its JVM may have something to say before. */
-    private static Matcher ready(BufferedReader out, String name, Path log) throws IOException {
-        for (String line = out.readLine(); line != null; line = out.readLine()) {
-            Matcher ready = READY.matcher(line);
-            if (ready.matches()) {
-                return ready;
-            }
-        }
-        throw CommandFailure.failure(name + " exited before it was ready: "
-                + Files.readString(log)
-                        .strip()
-                        .lines()
-                        .reduce("", (first, last) -> last)
-                        .replaceFirst("^error: ", ""));
-    }
-
-    private static List<String> command(List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (INHERITED.stream().anyMatch(flag::startsWith)) {
-                command.add(flag);
-            }
-        }
-        // They share the processors and work for seconds: second compilers would take more than they give.
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
-        command.add("io.ibid.cli.Main");
-        command.addAll(arguments);
-        return command;
+    /** The key under which the mesh lists this member. */
+    Value peerKey() {
+        return peerKey;
     }
 
     String name() {
@@ -109,16 +41,16 @@ final class Member implements AutoCloseable {
     }
 
     String url() {
-        return url;
+        return endpoint.url();
     }
 
     /** Where it listens for peers. */
     String peerAddress() {
-        return peerAddress;
+        return endpoint.peerAddress();
     }
 
     boolean isAlive() {
-        return process.isAlive();
+        return endpoint.isAlive();
     }
 
     void execute(String statement) {
@@ -155,19 +87,6 @@ final class Member implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        end(process);
-    }
-
-    /** Ends it as a user would, and makes sure that it is gone. */
-    private static void end(Process process) {
-        process.destroy();
-        try {
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        endpoint.close();
     }
 }

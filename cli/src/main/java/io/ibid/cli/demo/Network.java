@@ -1,14 +1,16 @@
 package io.ibid.cli.demo;
 
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.server.ServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.security.SecureRandom;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
@@ -27,68 +29,75 @@ final class Network implements AutoCloseable {
 
     private final Path directory;
     private final String apiKey;
-    private final List<Member> members = new ArrayList<>();
-    private final List<Cable> cables = new ArrayList<>();
+    private final List<Member> members = new CopyOnWriteArrayList<>();
+    private final List<Link> links = new CopyOnWriteArrayList<>();
     private boolean isClosed;
+
+    /** The cable through which one member dials another. */
+    record Link(Member dialer, Member listener, Cable cable) {
+        String id() {
+            return dialer.name() + "-" + listener.name();
+        }
+    }
 
     /** Takes over the directory and deletes it at the end. */
     Network(Path directory) {
         this.directory = directory;
-        this.apiKey = "demo-" + Long.toHexString(new SplittableRandom().nextLong() | 1L << 63);
+        this.apiKey = "demo-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     }
 
     /**
-     * Starts all processes.
+     * Starts the server and the peers.
      *
      * @param peers 3 to 10
-     * @param http where the server listens for HTTP
+     * @param http the server's HTTP port
      */
-    void start(int peers, String http) {
-        addMember(
-                "server",
-                List.of(
-                        "serve",
-                        "--data",
-                        directory.resolve("server").toString(),
-                        "--http",
-                        http,
-                        "--peer",
-                        "127.0.0.1:0",
-                        "--api-key",
-                        apiKey));
+    void start(int peers, ServerOptions http) {
+        addServer(http.operatorKey(apiKey).extraRoutes(new DemoRoutes(this).all()));
         for (int i = 0; i < peers; i++) {
-            Member partner = i == 1 || i > 2 && i % 2 == 0 ? members.getLast() : members.getFirst();
-            addPeer(NAMES.get(i), partner);
+            Member listener = i == 1 || i > 2 && i % 2 == 0 ? members.getLast() : members.getFirst();
+            addPeer(NAMES.get(i), listener);
         }
     }
 
-    /** Not while another thread closes the network: the process would outlive it. */
-    private synchronized void addMember(String name, List<String> arguments) {
+    private synchronized void addServer(ServerOptions http) {
+        requireOpen();
+        add(DemoServer.NAME, DemoServer.start(directory.resolve(DemoServer.NAME), http));
+    }
+
+    private synchronized void addPeer(String name, Member listener) {
+        requireOpen();
+        Cable cable = new Cable(name + " ── " + listener.name(), listener.peerAddress());
+        List<String> arguments = List.of(
+                "peer",
+                "--data=" + directory.resolve(name),
+                "--device-name=" + name,
+                "--listen=127.0.0.1:0",
+                "--connect=" + cable.address(),
+                "--http=127.0.0.1:0",
+                "--api-key=" + apiKey,
+                "--subscribe=SELECT * FROM " + Documents.COLLECTION,
+                "--subscribe=SELECT * FROM " + Note.COLLECTION);
+        try {
+            Member peer = add(name, PeerProcess.start(name, directory.resolve(name + ".log"), arguments));
+            links.add(new Link(peer, listener, cable));
+        } catch (RuntimeException e) {
+            cable.close();
+            throw e;
+        }
+    }
+
+    /** A member that started after another thread has closed the network would outlive it. */
+    private void requireOpen() {
         if (isClosed) {
             throw CommandFailure.failure("the demo was stopped");
         }
-        members.add(Member.start(name, apiKey, directory.resolve(name + ".log"), arguments));
     }
 
-    private synchronized void addPeer(String name, Member partner) {
-        Cable cable = new Cable(name + " ── " + partner.name(), partner.peerAddress());
-        cables.add(cable);
-        addMember(
-                name,
-                List.of(
-                        "peer",
-                        "--data",
-                        directory.resolve(name).toString(),
-                        "--listen",
-                        "127.0.0.1:0",
-                        "--connect",
-                        cable.address(),
-                        "--http",
-                        "127.0.0.1:0",
-                        "--api-key",
-                        apiKey,
-                        "--subscribe",
-                        "SELECT * FROM " + Documents.COLLECTION));
+    private Member add(String name, Endpoint endpoint) {
+        Member member = new Member(name, endpoint, apiKey);
+        members.add(member);
+        return member;
     }
 
     static int peersMax() {
@@ -111,16 +120,20 @@ final class Network implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError(name));
     }
 
+    List<Link> links() {
+        return links;
+    }
+
     List<Cable> cables() {
-        return cables;
+        return links.stream().map(Link::cable).toList();
     }
 
     void cut() {
-        cables.forEach(Cable::cut);
+        cables().forEach(Cable::cut);
     }
 
     void mend() {
-        cables.forEach(Cable::mend);
+        cables().forEach(Cable::mend);
     }
 
     /** Fails, naming it, when a member's process has ended. */
@@ -140,7 +153,7 @@ final class Network implements AutoCloseable {
         }
         isClosed = true;
         members.reversed().forEach(Member::close);
-        cables.forEach(Cable::close);
+        cables().forEach(Cable::close);
         delete();
     }
 

@@ -1,6 +1,23 @@
+import { useMemo } from 'preact/hooks';
+import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
-import { Page } from '../ui/index.js';
+import { Loaded } from '../ui/index.js';
+import { DevicePage } from './device/page.js';
+import { createMeshLoader } from './model.js';
+import { Overview } from './overview.js';
 
-export default function View() {
-  return html`<${Page} title="Mesh" />`;
+const POLL_MS = 1000;
+
+/** `#/mesh` shows the whole mesh, and `#/mesh/PEER_KEY` one device. */
+export default function View({ route }) {
+  const resource = useLoad(useMemo(createMeshLoader, []), [], { everyMs: POLL_MS });
+  const [peerKey] = route.path;
+  return html`
+    <${Loaded} resource=${resource}>
+      ${(mesh) =>
+        peerKey
+          ? html`<${DevicePage} key=${peerKey} mesh=${mesh} peerKey=${peerKey} tab=${route.params.tab} />`
+          : html`<${Overview} mesh=${mesh} params=${route.params} isStale=${Boolean(resource.error)} reload=${resource.reload} />`}
+    <//>
+  `;
 }

@@ -1,0 +1,50 @@
+package io.ibid.cli.demo;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The server of the demo. It runs in the demo's own process, so that its {@link DemoRoutes} can reach the cables. */
+record DemoServer(OpenDatabase database, Server http, String url) implements Endpoint {
+    static final String NAME = "server";
+    static final String DATABASE = "demo";
+
+    /** Tells the console that this server has the demo's routes. */
+    private static final String METADATA = "{\"demo\":true}";
+
+    static DemoServer start(Path directory, ServerOptions options) {
+        OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE));
+        try {
+            database.mesh().introduce(Device.described(NAME, METADATA));
+            database.sync().start(List.of("127.0.0.1:0"), List.of());
+            Server http = Server.start(database, options);
+            String host = http.host().contains(":") ? "[" + http.host() + "]" : http.host();
+            return new DemoServer(database, http, http.scheme() + "://" + host + ":" + http.port());
+        } catch (IbidException e) {
+            database.close();
+            throw CommandFailure.failure(NAME + " exited before it was ready: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public String peerAddress() {
+        return database.sync().listening().getFirst();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return !database.isClosed();
+    }
+
+    @Override
+    public void close() {
+        http.close();
+        database.close();
+    }
+}

@@ -1,0 +1,105 @@
+// What is known about one device, from three sources:
+//
+//   observed   what this process has verified or noticed in its sessions with the device; polled
+//   answered   what the device says when it is asked; asked once and on request, because every remote query enters the audit log
+//   reported   the document that the device keeps in __small_peer_info at a server, which remains while it is offline
+//
+// A device may write anything into its answers and reports, so their shapes are checked here.
+import { execute } from '../../api.js';
+import { useLoad } from '../../hooks.js';
+import { stringify, typeOf } from '../../json.js';
+import { can } from '../../session.js';
+import { runOn, whyUnreachable } from './remote.js';
+
+const POLL_MS = 2000;
+const MOST_DEGRADATIONS = 200;
+
+/** The parts of a database's folder: their title, their key in system:system_info, and their name in a report. */
+const FOLDERS = [
+  ['Documents', 'fs_usage_store', 'ditto_store'],
+  ['Attachments', 'fs_usage_attachment', 'ditto_attachments'],
+  ['Sync state', 'fs_usage_replication', 'ditto_replication'],
+];
+
+export const asList = (value) => (Array.isArray(value) ? value : []);
+export const asObject = (value) => (typeOf(value) === 'object' ? value : {});
+export const asText = (value) => (typeof value === 'string' ? value : value === null ? '' : (stringify(value) ?? ''));
+const asNumber = (value) => (typeOf(value) === 'number' ? Number(value) : undefined);
+
+async function observe(node, signal) {
+  const rows = async (statement) => (await execute(statement, { peer: node.peerKey }, { signal })).items;
+  const [report] = await rows('SELECT * FROM __small_peer_info WHERE _id = :peer');
+  const [access] = await rows('SELECT * FROM system:peer_access WHERE _id = :peer');
+  const degradations = await rows(`SELECT * FROM system:sync_degradations WHERE peerKey = :peer LIMIT ${MOST_DEGRADATIONS}`);
+  const findings = await rows('SELECT * FROM system:sync_diagnosis WHERE peer = :peer');
+  return { report, access, degradations, findings };
+}
+
+/** One query after the other, since a server runs few at a time. */
+async function ask(node, signal) {
+  const rows = async (statement) => (await runOn(node, statement, signal)).items.map(asObject);
+  const info = new Map((await rows('SELECT key, value FROM system:system_info')).map(({ key, value }) => [asText(key), value]));
+  const degradations = await rows(`SELECT * FROM system:sync_degradations LIMIT ${MOST_DEGRADATIONS}`);
+  // A device of the first release lacks these two collections.
+  const known = new Set((await rows("SELECT name FROM system:all_collections WHERE datasource = 'system'")).map(({ name }) => name));
+  const findings = known.has('sync_diagnosis') ? await rows('SELECT * FROM system:sync_diagnosis') : [];
+  const access = known.has('peer_access') ? await rows('SELECT * FROM system:peer_access WHERE is_local') : [];
+  return { info, degradations, findings, access: access[0], at: Date.now() };
+}
+
+function diskOfAnswer(info) {
+  const counts = [...info].map(([key, count]) => [/^collection_num_docs\[(.*)\]$/s.exec(key)?.[1], count]);
+  return {
+    used: asNumber(info.get('fs_usage_total')),
+    free: asNumber(info.get('fs_device_available')),
+    capacity: asNumber(info.get('fs_device_total')),
+    folders: FOLDERS.map(([title, key]) => [title, asNumber(info.get(key)) ?? 0]),
+    collections: counts.filter(([name]) => name !== undefined).map(([name, count]) => [name, asNumber(count) ?? 0]),
+  };
+}
+
+function diskOfReport(report) {
+  const usage = asObject(report.device_disk_usage);
+  return {
+    used: asNumber(usage.ditto_total),
+    free: asNumber(usage.device_available),
+    capacity: asNumber(usage.device_total),
+    folders: FOLDERS.map(([title, , name]) => [title, asNumber(usage[name]) ?? 0]),
+    collections: Object.entries(asObject(report.store?.collection_num_docs)).map(([name, count]) => [name, asNumber(count) ?? 0]),
+  };
+}
+
+/** A field that no source knows is undefined. */
+function combine(node, mesh, observed, answered) {
+  const { report } = observed;
+  const access = observed.access ?? answered?.access;
+  const reportedSubscriptions = report && asList(report.local_subscriptions).map((query) => ({ query }));
+  const errors = answered?.info.get('recent_errors') ?? report?.recent_errors;
+  const withObserver = (rows, peerKey) => (rows ?? []).map((row) => ({ ...row, observer: peerKey }));
+  return {
+    report,
+    answeredAt: answered?.at,
+    expiresAt: access?.expires_at,
+    permissions: access?.permissions ?? report?.permissions,
+    subscriptions: access ? asList(access.subscriptions).map(asObject) : reportedSubscriptions,
+    disk: answered ? diskOfAnswer(answered.info) : report && diskOfReport(report),
+    errors: errors === undefined ? undefined : asList(errors).map(asObject),
+    findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings, node.peerKey)],
+    // Both ends list a document that does not sync between them.
+    degradations: [
+      ...withObserver(observed.degradations, mesh.self),
+      ...withObserver(answered?.degradations.filter((row) => row.peerKey !== mesh.self), node.peerKey),
+    ],
+  };
+}
+
+/**
+ * @returns {{facts: Resource, answer: ?Resource}} `answer` is the state of asking the device, and null if it is not asked
+ */
+export function useFacts(mesh, node) {
+  const isSelf = node.status === 'self';
+  const isAsked = isSelf || (!whyUnreachable(node) && can('admin'));
+  const observed = useLoad((signal) => observe(node, signal), [], { everyMs: POLL_MS });
+  const answer = useLoad(async (signal) => (isAsked ? ask(node, signal) : null), [isAsked], { everyMs: isSelf ? POLL_MS : undefined });
+  return { facts: { ...observed, data: observed.data && combine(node, mesh, observed.data, answer.data) }, answer: isAsked ? answer : null };
+}

@@ -1,0 +1,97 @@
+// The first tab of a device's page.
+import { formatBytes, formatCount, formatTime, plural } from '../../format.js';
+import { html } from '../../html.js';
+import { Card, JsonTree, JsonValue, Properties, Stat } from '../../ui/index.js';
+import { describeLag } from '../labels.js';
+import { LinkTable } from '../list.js';
+import { asList, asObject, asText } from './facts.js';
+import { Errors, Findings, NotSyncing, Unknown } from './problems.js';
+
+const bytes = (count) => (count === undefined ? '–' : formatBytes(count));
+const hasFields = (value) => Object.keys(asObject(value)).length > 0;
+
+function Figures({ node, links, disk }) {
+  const { sync } = node;
+  const documents = disk?.collections.reduce((sum, [, count]) => sum + count, 0);
+  const live = links.filter((link) => link.state === 'up').length;
+  return html`
+    <div class="stats">
+      ${sync
+        ? html`<${Stat} label="Behind" value=${describeLag(sync.lag) ?? 'Up to date'} detail="has commit ${formatCount(sync.last_commit_acked)}" />`
+        : html`<${Stat} label="Links" value=${formatCount(live)} detail=${node.hops > 1 && `${node.hops} hops from here`} />`}
+      ${sync && html`<${Stat} label="Sent to it" value=${bytes(sync.sent)} detail="${bytes(sync.received)} received" />`}
+      <${Stat} label="Documents" value=${disk ? formatCount(documents) : '–'} detail=${disk && `in ${plural(disk.collections.length, 'collection')}`} />
+      <${Stat} label="On disk" value=${bytes(disk?.used)} detail=${disk?.free !== undefined && `${bytes(disk.free)} free`} />
+    </div>
+  `;
+}
+
+function Subscriptions({ node, subscriptions }) {
+  if (node.role === 'server') return html`<p class="muted">A server receives all documents.</p>`;
+  if (!subscriptions) return html`<${Unknown} />`;
+  if (subscriptions.length === 0) return html`<p class="muted">None, so this device receives no documents.</p>`;
+  return html`
+    <ul class="device-lines mono">
+      ${subscriptions.map(({ query, args }) => html`<li>${asText(query)} ${hasFields(args) && html`<${JsonValue} value=${args} />`}</li>`)}
+    </ul>
+  `;
+}
+
+function Rules({ rules }) {
+  const { everything, queriesByCollection } = asObject(rules);
+  if (everything === true) return 'Everything';
+  const lines = Object.entries(asObject(queriesByCollection)).flatMap(([collection, queries]) => asList(queries).map((rule) => [collection, rule]));
+  if (lines.length === 0) return 'Nothing';
+  return html`<ul class="device-lines mono">${lines.map(([collection, rule]) => html`<li><strong>${collection}</strong> ${asText(rule)}</li>`)}</ul>`;
+}
+
+function Permissions({ node, facts: { permissions, expiresAt } }) {
+  if (!permissions) return html`<${Unknown} />`;
+  const entries = [
+    ['Reads', html`<${Rules} rules=${permissions.read} />`],
+    ['Writes', html`<${Rules} rules=${permissions.write} />`],
+    ['Remote queries', permissions.remoteQuery === true ? 'Allowed' : 'Not allowed'],
+    ['User', node.userID],
+    ['Login expires', expiresAt ? formatTime(asText(expiresAt)) : undefined],
+  ];
+  return html`<${Properties} entries=${entries} />`;
+}
+
+function Disk({ disk }) {
+  if (!disk) return html`<${Unknown} />`;
+  const sizes = disk.folders.map(([title, size]) => [title, bytes(size)]);
+  const counts = disk.collections.map(([name, count]) => [html`<code>${name}</code>`, plural(count, 'document')]);
+  return html`<${Properties} entries=${[...sizes, ['Free', `${bytes(disk.free)} of ${bytes(disk.capacity)}`], ...counts]} />`;
+}
+
+function Identity({ node, report }) {
+  const tree = (value) => (hasFields(value) ? html`<${JsonTree} value=${value} />` : undefined);
+  const entries = [
+    ['Peer key', html`<code>${node.peerKey}</code>`],
+    ['System', node.os],
+    ['Version', node.version],
+    ['Address', node.sync?.address],
+    ['Sync group', node.syncGroup || undefined],
+    ['Peer metadata', tree(node.peerMetadata)],
+    ['Login metadata', tree(node.identityServiceMetadata)],
+    ['App metadata', tree(report?.metadata)],
+  ];
+  return html`<${Properties} entries=${entries} />`;
+}
+
+export function Summary({ mesh, node, facts }) {
+  const links = mesh.links.filter(({ from, to }) => from === node.peerKey || to === node.peerKey);
+  return html`
+    <${Figures} node=${node} links=${links} disk=${facts.disk} />
+    <${Findings} mesh=${mesh} node=${node} findings=${facts.findings} />
+    <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} />
+    <div class="device-grid">
+      <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>
+      <${Card} title="Permissions"><${Permissions} node=${node} facts=${facts} /><//>
+      <${Card} title="Disk"><${Disk} disk=${facts.disk} /><//>
+      <${Card} title="Identity"><${Identity} node=${node} report=${facts.report} /><//>
+    </div>
+    <${Errors} node=${node} errors=${facts.errors} />
+    <${Card} title="Links" flush><${LinkTable} mesh=${mesh} links=${links} /><//>
+  `;
+}
