@@ -5,6 +5,8 @@ import io.ibid.DittoQueryResult;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,7 +18,8 @@ import java.util.UUID;
  * somebody stands between them, and who was away reads later what was said.
  */
 public final class Chat {
-    private static final String USAGE = "Usage: NAME [--listen PORT] [--connect PORT] ... [--data FOLDER]";
+    private static final String USAGE =
+            "Usage: NAME [--shared-key FILE] [--listen PORT] [--connect PORT] ... [--data FOLDER]";
 
     /** What has been printed; the list of messages only grows, and messages may arrive late. */
     private final Set<Object> printed = new HashSet<>();
@@ -27,7 +30,10 @@ public final class Chat {
             System.exit(2);
         }
         String name = args[0];
+        // With a shared key, everybody on the local network finds the others.
+        String keyFile = option(args, "--shared-key", "");
         try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("chat")
+                .smallPeersOnlyConnect(keyFile.isEmpty() ? null : Files.readString(Path.of(keyFile)))
                 .persistenceDirectory(option(args, "--data", "./chat-" + name))
                 .build())) {
             ditto.updateTransportConfig(config -> {

@@ -3,6 +3,8 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +37,6 @@ public final class Tasks {
         this.reader = reader;
     }
 
-    /** Options: {@code --data FOLDER}, {@code --listen PORT}, {@code --connect PORT}. */
     public static void main(String[] args) throws Exception {
         Map<String, String> options = options(args);
         try (Ditto ditto = open(options);
@@ -51,7 +52,7 @@ public final class Tasks {
     private static Map<String, String> options(String[] args) {
         Map<String, String> options = new HashMap<>(Map.of("--data", "./tasks"));
         if (args.length % 2 != 0) {
-            System.err.println("Options: --data FOLDER, --listen PORT, --connect PORT");
+            System.err.println("Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT");
             System.exit(2);
         }
         for (int i = 0; i < args.length; i += 2) {
@@ -60,8 +61,11 @@ public final class Tasks {
         return options;
     }
 
-    private static Ditto open(Map<String, String> options) {
+    private static Ditto open(Map<String, String> options) throws IOException {
+        // With a shared key, the terminals find each other on the local network.
+        String keyFile = options.get("--shared-key");
         Ditto ditto = DittoFactory.create(new DittoConfig.Builder("tasks")
+                .smallPeersOnlyConnect(keyFile == null ? null : Files.readString(Path.of(keyFile)))
                 .persistenceDirectory(options.get("--data"))
                 .build());
         ditto.updateTransportConfig(config -> {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
         name = "example",
         description = "Run one of the small programs in examples/: tasks, chat or till.",
         footerHeading = "%nExample:%n",
-        footer = "  ./ibid example chat ann --listen 4062")
+        footer = "  ./ibid example chat ann --shared-key friends.pem")
 final class ExampleCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "", description = "The example.")
     private String name;
@@ -23,7 +23,8 @@ final class ExampleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw CommandFailure.usage((name.isEmpty() ? "name an example" : "there is no example " + name)
-                + ": tasks, chat or till; the launcher starts it, as in ./ibid example chat ann --listen 4062");
+        throw CommandFailure.usage(
+                (name.isEmpty() ? "name an example" : "there is no example " + name)
+                        + ": tasks, chat or till; the launcher starts it, as in ./ibid example chat ann --shared-key friends.pem");
     }
 }

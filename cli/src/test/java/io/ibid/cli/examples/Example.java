@@ -1,6 +1,7 @@
 package io.ibid.cli.examples;
 
 import io.ibid.cli.Launched;
+import io.ibid.peer.discovery.InterfaceFilter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 final class Example implements AutoCloseable {
     private static final int PATIENCE_SECONDS = 40;
 
-    /** The class path is longer than a command may be for some who start it. */
-    static final Map<String, String> ENVIRONMENT = Map.of("CLASSPATH", Launched.CLASS_PATH);
+    /** The class path is longer than a command may be for some who start it. Examples multicast on loopback only. */
+    static final Map<String, String> ENVIRONMENT =
+            Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
 
     /** Ended with this JVM, however a run is broken off. */
     private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();

@@ -3,6 +3,7 @@ package io.ibid.cli.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Programs;
+import io.ibid.peer.transport.SharedKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -56,11 +57,16 @@ class ExamplesTest {
         started.forEach(Example::close);
     }
 
-    /** The commands of an example's page, with ports that are free. */
+    /** The commands of an example's page that name ports, with ports that are free. */
     private List<String> commands(String name) throws IOException {
+        return commands(name, false);
+    }
+
+    private List<String> commands(String name, boolean withKey) throws IOException {
         String page = Files.readString(EXAMPLES.resolve(name).resolve("README.md"));
         List<String> commands = page.lines()
                 .filter(line -> line.startsWith("./ibid example " + name + " "))
+                .filter(line -> line.contains("--shared-key") == withKey)
                 .map(line -> line.replaceFirst("406[124]", String.valueOf(firstPort))
                         .replaceFirst("4063", String.valueOf(secondPort)))
                 .toList();
@@ -99,6 +105,26 @@ class ExamplesTest {
         again.says("1 [x] eggs");
         ann.endInput();
         assertThat(ann.ended()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void tasks_need_only_a_key() throws Exception {
+        Files.writeString(folder.resolve("family.pem"), SharedKey.generatePem());
+        Example ann = start(commands("tasks", true).get(0));
+        Example bob = start(commands("tasks", true).get(1));
+        ann.type("add milk");
+        bob.says("1 [ ] milk");
+    }
+
+    @Test
+    @Tag("long")
+    void a_chat_needs_only_a_key() throws Exception {
+        Files.writeString(folder.resolve("friends.pem"), SharedKey.generatePem());
+        Example ann = start(commands("chat", true).get(0));
+        Example bob = start(commands("chat", true).get(1));
+        ann.type("hello");
+        bob.says("ann: hello");
     }
 
     @Test

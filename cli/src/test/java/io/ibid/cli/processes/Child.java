@@ -1,6 +1,7 @@
 package io.ibid.cli.processes;
 
 import io.ibid.cli.Launched;
+import io.ibid.peer.discovery.InterfaceFilter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -77,6 +78,16 @@ public final class Child implements AutoCloseable {
                 folder,
                 Map.of(),
                 command -> Collections.replaceAll(command, Launched.CLASS_PATH, clock.classPath()),
+                arguments);
+    }
+
+    /** Likewise, on a host of a virtual network, where it may multicast on every interface. */
+    static Child startOn(VirtualNetwork.Host host, String name, Path folder, String... arguments) throws IOException {
+        return start(
+                name,
+                folder,
+                Map.of(InterfaceFilter.VARIABLE, "all"),
+                command -> command.addAll(0, host.command(List.of())),
                 arguments);
     }
 

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -41,10 +40,13 @@ final class MdnsEndpoint {
         return local;
     }
 
-    /** One working address family is enough. */
     Discovery.Network status() {
-        boolean works = sockets.stream().map(MdnsSocket::error).anyMatch(Objects::isNull);
-        return local.status(hearsItself, works ? null : sockets.getFirst().error());
+        return local.status(hearsItself, canSend() ? null : sockets.getFirst().error());
+    }
+
+    /** One working address family is enough. */
+    private boolean canSend() {
+        return sockets.stream().anyMatch(socket -> socket.error() == null);
     }
 
     /** Sends what is due, and returns when to call again. */
@@ -52,6 +54,9 @@ final class MdnsEndpoint {
         long nowMs = monotonicMs.getAsLong();
         if (schedule.takeQuery(nowMs)) {
             multicast(records.query());
+            if (!canSend()) {
+                schedule.onSendFailed();
+            }
         }
         if (schedule.takeAnnouncement(nowMs)) {
             multicast(records.announcement());

@@ -60,6 +60,11 @@ final class MdnsSchedule {
         return true;
     }
 
+    /** Nothing could be sent, as while a new IPv6 address is tentative. The backoff starts again. */
+    void onSendFailed() {
+        queryIntervalMs = FIRST_QUERY_INTERVAL_MS;
+    }
+
     /** Another peer's query does the work of ours (RFC 6762, section 7.3). */
     void onQueryHeard(long nowMs) {
         if (isSteady()) {

@@ -83,8 +83,11 @@ final class MdnsSocket {
             channel.send(ByteBuffer.wrap(packet), new InetSocketAddress(group, PORT));
             error = null;
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            error = "cannot multicast to " + family.group + " port " + PORT + ": " + e.getMessage();
-            log.debug("{}: {}", local.name(), error);
+            String cause = "cannot multicast to " + family.group + " port " + PORT + ": " + e.getMessage();
+            if (!cause.equals(error)) {
+                log.debug("{}: {}", local.name(), cause);
+            }
+            error = cause;
         }
     }
 

@@ -33,6 +33,16 @@ public final class MdnsScheduleTest {
     }
 
     @Test
+    void the_backoff_begins_with_the_first_query_that_is_sent() {
+        run(10, nowMs -> {
+            if (nowMs > 0 && nowMs < 3_000) {
+                schedule.onSendFailed();
+            }
+        });
+        assertThat(querySeconds).containsExactly(0L, 1L, 2L, 3L, 5L, 9L);
+    }
+
+    @Test
     void a_flood_of_queries_gets_one_announcement_a_second_and_replaces_our_queries() {
         run(20, nowMs -> {
             schedule.onQueryHeard(nowMs);
