@@ -1,5 +1,6 @@
 package io.ibid.server.routing;
 
+import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.webserver.CloseConnectionException;
@@ -68,6 +69,8 @@ public final class Dispatcher implements Handler {
     private static void closeIfAnnounced(ServerRequest request, ServerResponse response) {
         if (response.headers().contains(HeaderValues.CONNECTION_CLOSE)
                 || request.headers().contains(HeaderValues.CONNECTION_CLOSE)) {
+            // The web server would send the last chunk of a body only after the handler has returned.
+            ((RoutingResponse) response).commit();
             RequestBody.discardUnread(request);
             throw new CloseConnectionException("this was the last request of its connection");
         }

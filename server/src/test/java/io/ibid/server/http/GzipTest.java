@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.Socket;
+import java.net.URI;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import java.io.ByteArrayInputStream;
@@ -92,6 +94,24 @@ public class GzipTest {
         assertThat(new String(body, UTF_8))
                 .contains("\"" + "x".repeat(length) + "\"")
                 .endsWith("}");
+    }
+
+        /** A connection is closed after its response when the client asks for that, as nginx does, and after a slow statement. */
+    @Test
+    void a_compressed_response_is_complete_when_its_connection_closes() throws IOException {
+        String body = echo(2_000);
+        URI uri = server.uri("/execute");
+        String request = "POST " + uri.getPath() + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + RealServer.KEY
+                + "\r\nConnection: close\r\nAccept-Encoding: gzip\r\nContent-Type: application/json\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
+
+        try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
+                    .contains("Transfer-Encoding: chunked")
+                    .endsWith("\r\n0\r\n\r\n");
+        }
     }
 
     @Test
