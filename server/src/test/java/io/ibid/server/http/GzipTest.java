@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.Socket;
-import java.net.URI;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -96,7 +96,7 @@ public class GzipTest {
                 .endsWith("}");
     }
 
-        /** A connection is closed after its response when the client asks for that, as nginx does, and after a slow statement. */
+    /** A connection is closed after its response when the client asks for that, as nginx does, and after a slow statement. */
     @Test
     void a_compressed_response_is_complete_when_its_connection_closes() throws IOException {
         String body = echo(2_000);

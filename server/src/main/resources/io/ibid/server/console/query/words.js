@@ -1,0 +1,25 @@
+// The words of DQL. ConsoleVocabularyTest fails when the engine knows a word that is missing here.
+const words = (text) => text.trim().split(/\s+/);
+
+/** Keywords that need backticks to be used as a name. */
+export const RESERVED = words(`
+  ALL ALTER AND ANY APPLY AS ASC BETWEEN BY CASE CAST COLLECTION CONFLICT CREATE DELETE DESC DISTINCT DROP ELSE END EVERY EVICT EXPLAIN FALSE FROM
+  GROUP HAVING ILIKE IN INNER INSERT INTO IS JOIN LEFT LIKE LIMIT MISSING NOT NULL OFFSET ON OR ORDER OUTER RETURNING RIGHT SATISFIES SELECT SET
+  SHOW SIMILAR THEN TRUE UNION UNSET UPDATE USE VALUES WHEN WHERE WITH WITHIN XOR
+`);
+
+/** Keywords that are names too. */
+export const UNRESERVED = words(`
+  ADVISE ARRAY ATTACHMENT AVG BINARY BOOLEAN BOTH CONTEXT COUNT COUNTER CROSS DEFAULT DIRECTIVES DO DOCUMENTS ESCAPE EXCEPT EXISTS FAIL FLOAT FOR
+  FULL ID IDS IF INCREMENT INDEX INITIAL INTEGER INTERSECT LEADING LIST MAP MAX MEDIAN MERGE MID MIN NATURAL NOTHING NULLS OBJECT OVER PEERS
+  PN_COUNTER PN_INCREMENT POSITION PROFILE PROVISION RAW REGISTER RESET RESTART STRING SUM SYNC SYSTEM TO TOMBSTONE TRAILING TRIM UNKNOWN UNNEST
+  UPDATE_LOCAL_DIFF
+`);
+
+export const FUNCTIONS = words(`
+  abs array_contains array_contains_null array_length byte_length ceil char_length character_length clock coalesce concat conflicts contains
+  date_add date_cast date_diff date_format date_part date_range date_sub date_trunc decode deserialize_json duration_cast duration_format ends_with
+  field_types floor ifmissing ifmissingornull ifnull is_boolean is_number is_string ismissing ismissingornull isnull joinstr json_type lower lpad
+  ltrim missingif nullif nvl object_concat object_keys object_length object_rename object_set object_size object_unset object_values pos
+  regexp_like repeat request_info rpad rtrim serialize_json split starts_with substr trim type tz_offset upper
+`);
