@@ -18,6 +18,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -99,7 +101,10 @@ public class GzipTest {
     /** A connection is closed after its response when the client asks for that, as nginx does, and after a slow statement. */
     @Test
     void a_compressed_response_is_complete_when_its_connection_closes() throws IOException {
-        String body = echo(2_000);
+        byte[] noise = new byte[20_000]; // a body that compresses to a single buffer would not be chunked
+        new Random(1).nextBytes(noise);
+        String body =
+                RealServer.body("SELECT :t AS t", "{\"t\":\"" + HexFormat.of().formatHex(noise) + "\"}");
         URI uri = server.uri("/execute");
         String request = "POST " + uri.getPath() + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + RealServer.KEY
                 + "\r\nConnection: close\r\nAccept-Encoding: gzip\r\nContent-Type: application/json\r\nContent-Length: "
