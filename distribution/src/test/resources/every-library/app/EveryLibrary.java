@@ -13,20 +13,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Uses Bouncy Castle (shared key), Jackson (record), LZ4 (large frame), RE2/J (regular expression) and Helidon (HTTP). */
+/** Uses Bouncy Castle (shared key), Jackson (record), JmDNS (discovery), LZ4 (large frame), RE2/J (regular expression) and Helidon (HTTP). */
 public final class EveryLibrary {
     record Car(String _id, String notes) {}
 
     public static void main(String[] args) throws Exception {
-        int tcpPort = Integer.parseInt(args[0]);
-        int httpPort = Integer.parseInt(args[1]);
+        System.setProperty("ibid.lan.interfaces", "loopback");
+        int httpPort = Integer.parseInt(args[0]);
         try (Ditto garage = open("garage");
                 Ditto phone = open("phone");
                 HttpClient client = HttpClient.newHttpClient()) {
             garage.updateTransportConfig(config -> config.listen()
-                    .tcp(tcp -> tcp.isEnabled(true).interfaceIp("127.0.0.1").port(tcpPort))
                     .http(http -> http.isEnabled(true).interfaceIp("127.0.0.1").port(httpPort)));
-            phone.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + tcpPort));
             garage.store.execute(
                     "INSERT INTO cars DOCUMENTS (:car)", Map.of("car", new Car("c1", "blue".repeat(10_000))));
             garage.sync.start();

@@ -174,7 +174,6 @@ class ArchiveTest {
                 modulePath,
                 "-m",
                 "app/app.EveryLibrary",
-                Project.freePort(),
                 Project.freePort());
         assertThat(program.output()).contains("synced c1 with 40000 characters", "health 200");
     }

@@ -68,11 +68,12 @@ public final class NeighbourFile {
         contents.entries().forEach(entry -> entries.put(entry.neighbour().peer(), entry));
         entries.keySet().removeAll(departed);
         heard.forEach(neighbour -> entries.put(neighbour.peer(), new Entry(neighbour, syncGroup, nowMs)));
+        Set<Neighbour> heardNow = Set.copyOf(heard);
         // Among equal times, those that are heard now come first. A time in the future was written by a wrong clock.
         List<Entry> recent = entries.values().stream()
                 .filter(entry -> !REMEMBERED_NEIGHBOUR_MS.isExceededBy(Math.abs(nowMs - entry.heardAtMs())))
                 .sorted(Comparator.comparingLong((Entry entry) -> Math.abs(nowMs - entry.heardAtMs()))
-                        .thenComparing(entry -> !heard.contains(entry.neighbour()))
+                        .thenComparing(entry -> !heardNow.contains(entry.neighbour()))
                         .thenComparing(entry -> entry.neighbour().peer()))
                 .toList();
         Contents updated = new Contents(port, List.copyOf(recent.subList(0, REMEMBERED_NEIGHBOURS.cap(recent.size()))));
