@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.LocalStatementClient;
 import io.ibid.cli.client.StatementClient;
@@ -112,6 +113,12 @@ final class DatabaseChoice {
     private static OpenDatabase local(Path folder) {
         return OpenDatabase.open(
                 DatabaseOptions.peer(folder, folder.getFileName().toString()));
+    }
+
+    /** A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a folder. */
+    @Nullable
+    ApiClient api() {
+        return folder() == null ? server.connect(database) : null;
     }
 
     private StatementClient http() {

@@ -38,6 +38,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ImportCommand.class,
             ExportCommand.class,
             StatusCommand.class,
+            DoctorCommand.class,
             SubscriptionsCommand.class,
             KeysCommand.class,
             RevocationsCommand.class,

@@ -1,9 +1,14 @@
 package io.ibid.cli;
 
-import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.Names;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.mesh.Findings;
+import io.ibid.cli.mesh.MeshDrawing;
+import io.ibid.cli.mesh.MeshWatch;
 import io.ibid.cli.results.Table;
+import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;
@@ -14,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code ./ibid status}: who a running server or peer syncs with, and what it asks for. */
@@ -24,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "status",
         description = {
             "Show a database's collections, its remote peers and their progress, each configured address with its last error,",
-            "its subscriptions, and the documents that do not sync.",
+            "its subscriptions, the documents that do not sync, and a drawing of the mesh.",
             "With --data it shows what is stored, with --url what a running server or peer knows."
         },
         footerHeading = "%nExample:%n",
@@ -33,8 +40,16 @@ final class StatusCommand implements Callable<Integer> {
     /** {@code --format json} has all of them. */
     private static final int SHOWN_DEGRADATIONS = 20;
 
+    private static final int MESH_LINES = 60;
+
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
+
+    @Option(
+            names = "--watch",
+            description =
+                    "Show the mesh and the findings of doctor, and update them every second until q or Ctrl-C. Needs --url.")
+    private boolean watch;
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -44,13 +59,22 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (StatementClient client = database.openExisting()) {
+        ApiClient api = database.api();
+        try (StatementClient client = api == null ? database.openExisting() : new HttpStatementClient(api)) {
+            if (watch) {
+                watch(client, api);
+                return 0;
+            }
             Value.Struct.Builder status = Value.Struct.builder()
                     .put("collections", new Value.Array(collections(client)))
-                    .put("peers", new Value.Array(rows(client, "SELECT * FROM system:sync_peers")))
-                    .put("subscriptions", new Value.Array(rows(client, "SELECT * FROM system:sync_subscriptions")))
-                    .put("degradations", new Value.Array(rowsIfKnown(client, "sync_degradations")))
-                    .put("unsyncedEvictions", new Value.Array(rowsIfKnown(client, "unsynced_evictions")));
+                    .put("peers", array(client.rows("SELECT * FROM system:sync_peers")))
+                    .put("subscriptions", array(client.rows("SELECT * FROM system:sync_subscriptions")))
+                    .put("degradations", array(rowsIfKnown(client, "sync_degradations")))
+                    .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
+            Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
+            if (mesh != null) {
+                status.put("mesh", mesh);
+            }
             long diskBytes = database.diskBytes();
             if (diskBytes >= 0) {
                 status.put("diskBytes", Value.of(diskBytes));
@@ -60,11 +84,28 @@ final class StatusCommand implements Callable<Integer> {
         return 0;
     }
 
+    private void watch(StatementClient client, @Nullable ApiClient api) {
+        if (api == null) {
+            throw CommandFailure.usage("--watch needs a running server or peer; pass --url URL");
+        }
+        if (!client.hasSystemCollection("sync_diagnosis")) {
+            throw CommandFailure.failure(
+                    client.place() + " runs a version of Ibid that does not report its mesh; omit --watch");
+        }
+        new MeshWatch(() -> new MeshWatch.State(api.call("GET", "mesh", null), Findings.read(client)))
+                .run(
+                        "The mesh of " + client.place(),
+                        format.isJson(),
+                        spec.commandLine().getOut(),
+                        spec.commandLine().getErr());
+    }
+
     private static List<Value> collections(StatementClient client) {
         List<Value> collections = new ArrayList<>();
-        for (Value row : rows(client, "SELECT * FROM system:collections")) {
-            if (row instanceof Value.Struct fields && fields.get("name") instanceof Value.Text name) {
-                List<Value> counted = rows(client, "SELECT COUNT(*) AS documents FROM " + Names.quoted(name.value()));
+        for (Value.Struct row : client.rows("SELECT * FROM system:collections")) {
+            if (row.get("name") instanceof Value.Text name) {
+                List<Value.Struct> counted =
+                        client.rows("SELECT COUNT(*) AS documents FROM " + Names.quoted(name.value()));
                 collections.add(Value.Struct.builder()
                         .put("name", name)
                         .put("documents", field(counted.getFirst(), "documents"))
@@ -86,6 +127,9 @@ final class StatusCommand implements Callable<Integer> {
         print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
         printDegradations(out, structs(status.get("degradations")));
         printUnsyncedEvictions(out, structs(status.get("unsyncedEvictions")));
+        if (status.get("mesh") instanceof Value.Struct mesh) {
+            new MeshDrawing(mesh).lines(Console.columns(), MESH_LINES).forEach(out::println);
+        }
         if (status.get("diskBytes") instanceof Value.Int bytes) {
             out.println(Count.bytes(bytes.value()) + " on disk");
         }
@@ -204,21 +248,11 @@ final class StatusCommand implements Callable<Integer> {
         return amount instanceof Value.Int number ? Value.of(Count.bytes(number.value())) : value;
     }
 
-    /** The rows of a system collection that a server of an older version may lack. */
-    private static List<Value> rowsIfKnown(StatementClient client, String name) {
-        boolean isKnown = !rows(client, "SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
-                .isEmpty();
-        return isKnown ? rows(client, "SELECT * FROM system:" + name) : List.of();
+    private static List<Value.Struct> rowsIfKnown(StatementClient client, String name) {
+        return client.hasSystemCollection(name) ? client.rows("SELECT * FROM system:" + name) : List.of();
     }
 
-    private static List<Value> rows(StatementClient client, String statement) {
-        List<Value> rows = new ArrayList<>();
-        try (Answer answer = client.execute(statement, Value.Struct.EMPTY)) {
-            Value.Struct row;
-            while ((row = answer.next()) != null) {
-                rows.add(row);
-            }
-        }
-        return rows;
+    private static Value array(List<Value.Struct> rows) {
+        return new Value.Array(List.copyOf(rows));
     }
 }

@@ -38,6 +38,7 @@ class MainTest {
                         "completion",
                         "databases",
                         "demo",
+                        "doctor",
                         "dql",
                         "example",
                         "export",

@@ -96,7 +96,20 @@ public final class ApiClient implements AutoCloseable {
         HttpRequest.Builder request = request(path)
                 .header("Content-Type", "application/json")
                 .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(Json.write(body)));
-        HttpResponse<InputStream> response = send(request, new Cancellation());
+        return object(send(request, new Cancellation()));
+    }
+
+    /** As {@link #call} with GET, but returns null if the server lacks the route, or does not show it to this key. */
+    public Value.@Nullable Struct getIfAvailable(String path) {
+        HttpResponse<InputStream> response = send(request(path), new Cancellation());
+        if (response.statusCode() == 403 || response.statusCode() == 404) {
+            abort(response);
+            return null;
+        }
+        return object(response);
+    }
+
+    private Value.Struct object(HttpResponse<InputStream> response) {
         if (response.statusCode() / 100 != 2) {
             throw refusal(response);
         }

@@ -1,6 +1,8 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs DQL statements somewhere: in a folder that this process opens, or on a server or peer that is reached by URL. */
 public interface StatementClient extends DatabaseClient, AutoCloseable {
@@ -11,6 +13,23 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
      * @throws io.ibid.core.error.IbidException when the statement cannot be watched
      */
     Watch watch(String statement, Value.Struct arguments, WatchListener listener);
+
+    /** All rows of a query with a small result. */
+    default List<Value.Struct> rows(String query) {
+        List<Value.Struct> rows = new ArrayList<>();
+        try (Answer answer = execute(query, Value.Struct.EMPTY)) {
+            for (Value.Struct row = answer.next(); row != null; row = answer.next()) {
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    /** A server of an older version may lack it. The name is without {@code system:}. */
+    default boolean hasSystemCollection(String name) {
+        return !rows("SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
+                .isEmpty();
+    }
 
     /** A watch that runs. */
     interface Watch extends AutoCloseable {

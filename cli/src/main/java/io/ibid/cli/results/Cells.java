@@ -10,7 +10,7 @@ import java.util.List;
  * Texts as they stand in a terminal. Widths are counted in terminal cells, where one character of an East Asian script takes two and a
  * combining mark none.
  */
-final class Cells {
+public final class Cells {
     private static final String ELLIPSIS = "…";
 
     private Cells() {}
@@ -29,7 +29,7 @@ final class Cells {
     }
 
     /** The text, or as much of it as fits with an ellipsis behind. */
-    static String fit(String text, int cells) {
+    public static String fit(String text, int cells) {
         if (text.length() * 2L <= cells || width(text) <= cells) {
             return text;
         }

@@ -4,13 +4,12 @@ import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.FullScreen;
 import io.ibid.cli.transfer.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
 
 /** Where the shell is run: at a terminal, or between pipes. */
 public final class Shell {
@@ -18,7 +17,7 @@ public final class Shell {
 
     /** Serves whoever sits at this process's terminal until they leave. */
     public static void atTerminal(StatementClient client, OutputFormat format) {
-        try (Terminal terminal = terminal()) {
+        try (Terminal terminal = FullScreen.systemTerminal()) {
             at(terminal, client, format, HistoryFile.ofUser());
         } catch (IOException broken) {
             throw CommandFailure.failure("the terminal cannot be used: " + broken.getMessage());
@@ -30,19 +29,6 @@ public final class Shell {
         TerminalScreen screen = new TerminalScreen(terminal);
         screen.out().println("Ibid shell on " + client.place() + ". Type .help for help, Ctrl-D to exit.");
         new Prompt(terminal, new Session(client, screen, format), screen, history).run();
-    }
-
-    /** Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does it, or JNI on Windows. */
-    private static Terminal terminal() throws IOException {
-        return TerminalBuilder.builder()
-                .name("ibid")
-                .system(true)
-                .providers("ffm,exec,jni")
-                .dumb(true)
-                .encoding(StandardCharsets.UTF_8)
-                .nativeSignals(true)
-                .signalHandler(Terminal.SignalHandler.SIG_IGN)
-                .build();
     }
 
     /**

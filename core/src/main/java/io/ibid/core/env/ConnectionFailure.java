@@ -1,7 +1,5 @@
 package io.ibid.core.env;
 
-import io.ibid.core.threshold.DiagnosisThreshold;
-
 /**
  * Why a connection could not be made, or was rejected. Programs decide by the kind, and never by the text.
  *
@@ -46,15 +44,5 @@ public record ConnectionFailure(Kind kind, String text) {
         /** The remote peer closed the connection during the handshake and gave no reason, as it does when its application denies it. */
         CLOSED,
         OTHER
-    }
-
-    /** The same failure with a text of bounded length, for keeping. */
-    public ConnectionFailure shortened() {
-        return DiagnosisThreshold.QUOTED_CHARS.isExceededBy(text.codePointCount(0, text.length()))
-                ? new ConnectionFailure(
-                        kind,
-                        text.substring(0, text.offsetByCodePoints(0, DiagnosisThreshold.QUOTED_CHARS.intValue()))
-                                + "...")
-                : this;
     }
 }

@@ -30,7 +30,7 @@ final class RecentRejections {
 
     /** @param address ends with a colon and the port */
     void add(String address, @Nullable PeerKey peer, ConnectionFailure failure) {
-        Rejection rejection = new Rejection(host(address), peer, failure.shortened());
+        Rejection rejection = new Rejection(host(address), peer, failure);
         entries.putLast(peer == null ? rejection.host() : peer.toString(), new Entry(rejection, clock.monotonicMs()));
         if (REJECTIONS.isExceededBy(entries.size())) {
             entries.pollFirstEntry();

@@ -23,6 +23,7 @@ import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.MisdatedDocuments;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.PeerRegistry;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.RoutingFields;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.peer.TokenCache;
@@ -38,8 +39,10 @@ import io.ibid.core.sync.shared.RecentChanges;
 import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +67,8 @@ public final class SyncEngine {
 
     /** The subscribed collections of which this peer's login may read nothing. Each was logged once. */
     private Set<String> unreadable = Collections.emptySet();
+
+    private long startedAtMs;
 
     /**
      * @param published opens a snapshot of the newest durable state, which the caller closes
@@ -123,6 +128,7 @@ public final class SyncEngine {
 
     /** Starts dialing and accepting connections. */
     public void start() {
+        startedAtMs = host.env().clock().monotonicMs();
         sessions.start();
     }
 
@@ -305,6 +311,25 @@ public final class SyncEngine {
     /** Any thread. The system collections about sync. */
     public List<SystemCollection> systemCollections() {
         return status.systemCollections();
+    }
+
+    /** Visits every session. */
+    public SyncFacts facts() {
+        List<SyncFacts.Neighbour> neighbours = new ArrayList<>();
+        for (Session session : sessions.all()) {
+            RemotePeer remote = session.remote();
+            if (remote != null && session.isOpen() && session.wasEstablished()) {
+                neighbours.add(SyncFacts.Neighbour.of(remote, session));
+            }
+        }
+        return new SyncFacts(
+                host.env().clock().monotonicMs() - startedAtMs,
+                host.access().login().grant(),
+                host.access().scopes(),
+                host.subscriptions().queries(),
+                List.copyOf(neighbours),
+                sessions.addresses(),
+                sessions.rejections().list());
     }
 
     /** Returns one line for each session, and one for each known remote peer without a session. For diagnosis. */

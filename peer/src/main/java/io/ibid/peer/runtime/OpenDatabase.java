@@ -21,6 +21,7 @@ import io.ibid.peer.discovery.mdns.MdnsDiscovery;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupSources;
+import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.LoginFile;
@@ -161,6 +162,7 @@ public final class OpenDatabase implements AutoCloseable {
         this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
         database.store().register(remoteQueries);
         database.store().register(supportBundles);
+        database.store().register(new SyncDiagnosis(database, sync, options.server()));
         new ProcessInfo(database, this::syncs, statements::memoryBytes, sync).register();
         this.systemInfo = new SystemInfo(database, directory.path(), sync::listening);
         database.store().register(systemInfo);

@@ -31,6 +31,7 @@ final class BundleContents {
             "sync_peers",
             "sync_subscriptions",
             "sync_degradations",
+            "sync_diagnosis",
             "unsynced_evictions",
             "transports_info");
 

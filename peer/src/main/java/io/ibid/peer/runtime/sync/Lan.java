@@ -45,7 +45,7 @@ final class Lan {
 
     private static final long RECONCILE_INTERVAL_MS = 1_000;
     private static final String HEARD = "mdns";
-    private static final String REMEMBERED = "remembered";
+    private static final String REMEMBERED = SyncControl.REMEMBERED_SOURCE;
     private static final String LISTED = "setting";
 
     /**

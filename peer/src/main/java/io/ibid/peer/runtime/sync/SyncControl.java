@@ -11,6 +11,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.thread.Loop;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -39,6 +41,9 @@ import org.slf4j.Logger;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl {
+    /** The source of the candidates that an earlier run has met, and that may be long gone. */
+    public static final String REMEMBERED_SOURCE = "remembered";
+
     private static final Logger LOG = Logs.of(SyncControl.class);
 
     /** STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait for it. */
@@ -345,6 +350,15 @@ public final class SyncControl {
 
     public synchronized boolean isActive() {
         return phase == Phase.ACTIVE;
+    }
+
+    /** The state of sync for a diagnosis; null unless sync is active. */
+    public synchronized @Nullable SyncFacts facts() {
+        AtomicReference<@Nullable SyncFacts> facts = new AtomicReference<>();
+        if (phase == Phase.ACTIVE) {
+            onLoop(() -> facts.set(database.sync().facts()));
+        }
+        return facts.get();
     }
 
     /** The addresses of the open ports, with the ports that were chosen where 0 was asked for. */

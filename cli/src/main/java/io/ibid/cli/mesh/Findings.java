@@ -1,0 +1,67 @@
+package io.ibid.cli.mesh;
+
+import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.terminal.CellWidth;
+import io.ibid.cli.terminal.Printable;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.diagnosis.Cause;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** The rows of {@code system:sync_diagnosis}, in which those with the same cause are adjacent. */
+public record Findings(List<Value.Struct> rows) {
+
+    public static Findings read(StatementClient client) {
+        return new Findings(client.rows("SELECT * FROM system:sync_diagnosis"));
+    }
+
+    public boolean has(Cause cause) {
+        return rows.stream().anyMatch(row -> text(row, "cause").equals(cause.code()));
+    }
+
+    public Findings without(Collection<Cause> causes) {
+        List<String> codes = causes.stream().map(Cause::code).toList();
+        return new Findings(
+                rows.stream().filter(row -> !codes.contains(text(row, "cause"))).toList());
+    }
+
+    public Value toValue() {
+        return new Value.Array(List.copyOf(rows));
+    }
+
+    /** For each cause a paragraph with its code, its messages and its remedy. */
+    public List<String> lines(int columns) {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            String cause = text(rows.get(i), "cause");
+            if (i == 0 || !cause.equals(text(rows.get(i - 1), "cause"))) {
+                if (i > 0) {
+                    lines.add("");
+                }
+                lines.add(cause);
+            }
+            addWrapped(lines, text(rows.get(i), "message"), columns);
+            if (i == rows.size() - 1 || !cause.equals(text(rows.get(i + 1), "cause"))) {
+                addWrapped(lines, "What to do: " + text(rows.get(i), "remedy"), columns);
+            }
+        }
+        return lines;
+    }
+
+    private static void addWrapped(List<String> lines, String sentence, int columns) {
+        String line = " ";
+        for (String word : sentence.split(" ", -1)) {
+            if (!line.isBlank() && CellWidth.of(line) + 1 + CellWidth.of(word) > columns) {
+                lines.add(line);
+                line = "   ";
+            }
+            line += " " + word;
+        }
+        lines.add(line);
+    }
+
+    private static String text(Value.Struct row, String name) {
+        return row.get(name) instanceof Value.Text(String text) ? Printable.line(text) : "";
+    }
+}

@@ -1,0 +1,57 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.SetAside;
+import io.ibid.core.sync.session.Session;
+import java.util.List;
+
+/**
+ * The state of active sync at one moment, from which a diagnosis is made. Immutable.
+ *
+ * @param runningMs the time since sync was started
+ * @param grant what this peer's own login allows
+ * @param addresses the configured addresses
+ * @param rejections the recent attempts of remote peers that have failed
+ */
+public record SyncFacts(
+        long runningMs,
+        Grant grant,
+        SyncScopes scopes,
+        List<SubscriptionQuery> subscriptions,
+        List<Neighbour> neighbours,
+        List<AddressStatus> addresses,
+        List<Rejection> rejections) {
+
+    /**
+     * A remote peer with an established session.
+     *
+     * @param clockAheadMs how far its clock was ahead of this peer's at the handshake
+     * @param subscriptions none for a server, which subscribes to everything without a query
+     * @param withheld the collections that its sync scopes withhold from this peer
+     */
+    public record Neighbour(
+            RemotePeer peer,
+            long clockAheadMs,
+            List<SubscriptionQuery> subscriptions,
+            List<String> withheld,
+            SetAside setAside) {
+
+        /** Loop only. */
+        public static Neighbour of(RemotePeer peer, Session session) {
+            return new Neighbour(
+                    peer,
+                    session.remoteClockAheadMs(),
+                    session.sender().queries(),
+                    session.receiver().withheldCollections(),
+                    session.progress().setAside());
+        }
+
+        /** Also true of a server that cannot prove its role, because it subscribes to everything all the same. */
+        public boolean actsAsServer() {
+            return peer.isServer() || peer.claimsServer();
+        }
+    }
+}

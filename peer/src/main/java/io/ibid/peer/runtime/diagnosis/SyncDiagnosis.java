@@ -1,0 +1,130 @@
+package io.ibid.peer.runtime.diagnosis;
+
+import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.sync.SyncControl;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code system:sync_diagnosis}: one row for each reason why something does not sync, and none if all is well. Any thread but the loop's. */
+public final class SyncDiagnosis implements SystemCollection {
+    private final Database database;
+    private final SyncControl sync;
+    private final boolean isServer;
+
+    public SyncDiagnosis(Database database, SyncControl sync, boolean isServer) {
+        this.database = database;
+        this.sync = sync;
+        this.isServer = isServer;
+    }
+
+    @Override
+    public String name() {
+        return "sync_diagnosis";
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        Map<Cause, Map<String, Finding>> byCause = new EnumMap<>(Cause.class);
+        for (Finding finding : findings()) {
+            byCause.computeIfAbsent(finding.cause(), first -> new LinkedHashMap<>())
+                    .putIfAbsent(finding.id(), finding);
+        }
+        return byCause.values().stream()
+                .flatMap(alike -> limited(List.copyOf(alike.values())).stream())
+                .map(Finding::row)
+                .toList();
+    }
+
+    /** A server may find the same cause on thousands of devices. The last finding that is listed counts the others. */
+    private static List<Finding> limited(List<Finding> alike) {
+        List<Finding> listed = new ArrayList<>(alike.subList(0, FINDINGS_PER_CAUSE.cap(alike.size())));
+        if (listed.size() < alike.size()) {
+            Finding last = listed.removeLast();
+            listed.add(last.withMessage(last.message() + " Similar findings that are not listed: "
+                    + (alike.size() - listed.size() - 1) + "."));
+        }
+        return listed;
+    }
+
+    private List<Finding> findings() {
+        if (database.writer().isReadOnly()) {
+            return List.of(new Finding(
+                    Cause.STORAGE_FAILED, "The storage of this peer has failed, so it accepts no changes."));
+        }
+        SyncFacts state = sync.facts();
+        if (state == null) {
+            return List.of(new Finding(Cause.SYNC_STOPPED, "Sync is not started on this peer."));
+        }
+        try (Published snapshot = database.published()) {
+            Facts facts = gather(state, snapshot);
+            return Stream.of(
+                            ConnectionCheck.findings(facts),
+                            DiscoveryCheck.findings(facts),
+                            DataCheck.findings(facts),
+                            RelayCheck.findings(facts))
+                    .flatMap(List::stream)
+                    .toList();
+        }
+    }
+
+    private Facts gather(SyncFacts state, Published snapshot) {
+        PresenceGraph graph = database.presence().graph();
+        return new Facts(
+                database.presence().own(),
+                isServer,
+                !sync.listening().isEmpty(),
+                ownLogin(state),
+                database.chooser().syncGroup(),
+                snapshot.collections().stream()
+                        .filter(name -> !name.startsWith("__"))
+                        .toList(),
+                state,
+                graph,
+                database.chooser().statuses(),
+                sync.lanStatus(),
+                peer -> Sentences.peer(peer, deviceName(peer, graph, snapshot)));
+    }
+
+    /** A grant that was never issued belongs to a peer without a login. */
+    private Facts.OwnLogin ownLogin(SyncFacts state) {
+        if (state.grant().issuedAtMs() == 0 || sync.hasCredential()) {
+            return Facts.OwnLogin.NO_DEFECT;
+        }
+        // The device counts the lifetime in whole seconds, so it may give up a login a moment before the grant ends.
+        return state.grant().isExpiredAt(System.currentTimeMillis() + 1_000)
+                ? Facts.OwnLogin.EXPIRED
+                : Facts.OwnLogin.REVOKED;
+    }
+
+    /** From presence, or from what the device has reported to this server. */
+    private @Nullable String deviceName(PeerKey peer, PresenceGraph graph, Published snapshot) {
+        PresenceGraph.Member member = graph.member(peer);
+        PeerDescription description = member == null ? null : member.description();
+        if (description != null) {
+            return description.deviceName();
+        }
+        Row reported = snapshot.source(database.settings().reading())
+                .find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(Value.of(peer.toString())), Typing.FLEXIBLE);
+        return reported != null && reported.document().get("device_name") instanceof Value.Text(String name)
+                ? name
+                : null;
+    }
+}
