@@ -8,6 +8,7 @@ info:
   description: |
     The API of `ibid serve` and `ibid peer --http`. Each operation names the least role that may call it in `x-role`:
     `none`, `read`, `write`, `admin` or `operator`. A peer refuses the operations that have `x-server-only`.
+    Those with `x-demo-only` exist only on the server of `ibid demo`.
 
     Every GET also serves HEAD. A JSON body may be sent as `application/cbor` instead, and with `Content-Encoding: gzip`, except in a login.
     Later versions may add fields to a response.
@@ -23,6 +24,7 @@ tags:
   - {name: keys, description: The API keys of a database.}
   - {name: databases, description: The databases of a server.}
   - {name: operations, description: 'Probes, metrics, backups and the audit log.'}
+  - {name: demo, description: 'The links and peers of `ibid demo`.'}
   - {name: aliases, description: Further paths of the operations above.}
 
 paths:
@@ -617,6 +619,54 @@ paths:
         '200': {description: This document., content: {application/json: {schema: &object {type: object, additionalProperties: true}}}}
         default: {$ref: '#/components/responses/Failed'}
 
+  # ---- demo
+
+  /api/v5/demo:
+    get:
+      operationId: getDemo
+      tags: [demo]
+      summary: Describe the peers and links of the demo
+      description: The credential must be allowed to read all documents.
+      x-role: read
+      x-demo-only: true
+      responses:
+        '200': {description: The server comes first among the peers., content: {application/json: {schema: {$ref: '#/components/schemas/Demo'}}}}
+        <<: *errors
+
+  /api/v5/demo/links/{id}:
+    post:
+      operationId: changeDemoLink
+      tags: [demo]
+      summary: Cut a link, or let it reconnect
+      x-role: admin
+      x-demo-only: true
+      parameters: [{name: id, in: path, required: true, schema: {type: string}, example: anna-server}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {type: object, required: [cut], properties: {cut: {type: boolean}}}, example: {cut: true}}
+      responses:
+        '200': {description: The link., content: {application/json: {schema: {$ref: '#/components/schemas/DemoLink'}}}}
+        '404': {description: The demo has no such link., content: *failure}
+        <<: *bodyErrors
+
+  /api/v5/demo/peers/{name}/note:
+    post:
+      operationId: writeDemoNote
+      tags: [demo]
+      summary: Write the note on one peer, also while its links are cut
+      x-role: admin
+      x-demo-only: true
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, example: anna}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {type: object, required: [text], properties: {text: {type: string}}}, example: {text: Sushi}}
+      responses:
+        '200': {description: The peer., content: {application/json: {schema: {$ref: '#/components/schemas/DemoPeer'}}}}
+        '404': {description: The demo has no such peer., content: *failure}
+        <<: *bodyErrors
+
   # ---- aliases
 
   /api/v4/store/execute:
@@ -1076,3 +1126,32 @@ components:
         action: {type: string, example: key.create}
         outcome: {type: string, enum: [ok, failed, refused]}
         details: *object
+
+    # ---- demo
+
+    Demo:
+      type: object
+      required: [peers, links]
+      properties:
+        peers: {type: array, items: {$ref: '#/components/schemas/DemoPeer'}}
+        links: {type: array, items: {$ref: '#/components/schemas/DemoLink'}}
+    DemoPeer:
+      type: object
+      required: [name, peerKey, url, note, error]
+      properties:
+        name: {type: string}
+        peerKey: {type: string}
+        url: {type: string, description: Its own HTTP port.}
+        note: {<<: *object, nullable: true, description: 'The field `lunch` of the document `today` in `notes` at this peer: its `text`, and its concurrent values as `siblings`.'}
+        error: {type: string, nullable: true, description: Why the peer could not be read.}
+    DemoLink:
+      type: object
+      required: [id, from, to, cut, connected, sent, received]
+      properties:
+        id: {type: string}
+        from: {type: string, description: The key of the peer that dials.}
+        to: {type: string}
+        cut: {type: boolean}
+        connected: {type: boolean, description: 'After a cut, this is false until the peer has dialled again.'}
+        sent: {<<: *int64, description: Bytes from `from` to `to`.}
+        received: *int64

@@ -63,12 +63,14 @@ final class ApiDocument {
         }
     }
 
-    /** In the order of the document. */
+    /** In the order of the document, without those that only the demo serves. */
     List<Operation> operations() {
         List<Operation> all = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : root.required("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
-                all.add(new Operation(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
+                if (!method.getValue().has("x-demo-only")) {
+                    all.add(new Operation(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
+                }
             }
         }
         return all;
