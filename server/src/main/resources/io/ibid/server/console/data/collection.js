@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { html } from '../html.js';
 import { stringify } from '../json.js';
 import { setParams } from '../router.js';
-import { can } from '../session.js';
+import { can, identity } from '../session.js';
 import { Button, Empty, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
 import { DocumentPane } from './document-pane.js';
 import { Documents } from './documents.js';
@@ -47,7 +47,8 @@ export function NoDocuments({ title, onOpen }) {
       <${Button} icon="upload" onClick=${() => onOpen(ImportDialog)}>Import a file<//>
     </div>
   `;
-  return html`<${Empty} icon="table" title=${title} action=${can('write') && action}>Documents appear here as soon as an app writes them.<//>`;
+  const explanation = identity().isRestricted ? 'Only the documents that this key may read are shown.' : 'Documents appear here as soon as an app writes them.';
+  return html`<${Empty} icon="table" title=${title} action=${can('write') && action}>${explanation}<//>`;
 }
 
 export function Collection({ collection, params, onOpen }) {
@@ -55,8 +56,7 @@ export function Collection({ collection, params, onOpen }) {
   const open = (dialog) => onOpen(dialog, selection);
   const toolbar = html`
     <${Segmented} label="Form" items=${FORMS} value=${params.as === 'tree' ? 'tree' : 'table'} onChange=${(as) => setParams({ as: as === 'tree' ? as : null })} />
-    <span class="grow" />
-    <div class="row">
+    <div class="data-toolbar-actions row">
       <${Button} icon="download" onClick=${() => open(ExportDialog)}>Export<//>
       ${can('write') &&
       html`

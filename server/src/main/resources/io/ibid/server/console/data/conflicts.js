@@ -44,10 +44,11 @@ export function ConcurrentValues({ values, authorName = unknownAuthor, onChoose 
               <${Value} ...${each} />
               <p class="row muted">
                 <span title=${each.author}>${each.time === INITIAL_TIME ? 'Initial value' : authorName(each.author)}</span>
-                ${each.time !== INITIAL_TIME && html`<time class="faint">${formatTime(each.time)}.${String(each.time % 1000).padStart(3, '0')}</time>`}
-                ${!hasOneType && html`<${Badge}>${typeName(each.type)}<//>`} ${index === 0 && html`<${Badge} tone="accent">shown<//>`}
+                ${each.time !== INITIAL_TIME && html`<time class="faint" title=${new Date(Number(each.time)).toISOString()}>${formatTime(each.time)}</time>`}
+                ${!hasOneType && html`<span class="faint">${typeName(each.type)}</span>`}
               </p>
             </div>
+            ${index === 0 && html`<${Badge} tone="accent">shown<//>`}
             ${onChoose && html`<${Button} small onClick=${() => onChoose(each)}>Keep<//>`}
           </li>
         `,

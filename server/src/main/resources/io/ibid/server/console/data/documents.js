@@ -8,7 +8,7 @@ import { html } from '../html.js';
 import { isEqual } from '../json.js';
 import { href, setParams } from '../router.js';
 import { can, identity } from '../session.js';
-import { Badge, Button, confirm, Empty, ErrorNotice, Loaded, Notice, toast } from '../ui/index.js';
+import { Button, confirm, Empty, ErrorNotice, Loaded, Notice, toast } from '../ui/index.js';
 import { RowTable, RowTrees } from './row-views.js';
 import { useRowWindow } from './row-window.js';
 import { Scroller } from './scroller.js';
@@ -113,7 +113,6 @@ export function Documents({ selection, params, empty }) {
       <div class="row grow">
         ${marks?.keys.size > 0 ? html`<${MarkActions} ...${{ collection, marks }} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
       </div>
-      <${Badge} dot tone=${error ? 'warning' : 'success'}>${error ? 'Reconnecting' : 'Live'}<//>
     `;
     const linkTo = (id) => href(['data', collection], { ...params, id });
     const onSort = (name, isDescending) =>

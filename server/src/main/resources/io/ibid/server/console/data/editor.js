@@ -15,7 +15,9 @@ const NEW_DOCUMENT = '{\n  \n}';
 function useParsed(text, read) {
   return useMemo(() => {
     try {
-      return { value: read(parse(text)) };
+      const parsed = parse(text);
+      stringify(parsed); // refuses a number such as 1e999
+      return { value: read(parsed) };
     } catch (error) {
       return { problem: error.message };
     }
@@ -95,7 +97,7 @@ export function EditDialog({ collection, opened, latest, onClose }) {
       ${!latest && html`<${Notice} tone="warning">This document has been deleted meanwhile.<//>`}
       <${JsonField} autofocus value=${text} onChange=${setText} error=${problem} hint="Only the fields that you change are written. A counter is incremented by the difference." />
       ${changes?.length > 0 &&
-      html`<ul class="data-changes" aria-label="Changes">${changes.map((change) => html`<${ChangeLine} change=${change} isOverwriting=${isOverwriting(change)} />`)}</ul>`}
+      html`<ul class="data-changes" tabindex="0" aria-label="Changes">${changes.map((change) => html`<${ChangeLine} change=${change} isOverwriting=${isOverwriting(change)} />`)}</ul>`}
     <//>
   `;
 }

@@ -2,7 +2,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useAction } from '../hooks.js';
 import { html } from '../html.js';
-import { Button, toastError } from '../ui/index.js';
+import { Badge, Button, toastError } from '../ui/index.js';
 import { WINDOW_ROWS } from './row-window.js';
 import { cursorOf } from './statements.js';
 
@@ -101,16 +101,20 @@ export function Scroller({ rowWindow, page, sort, status, onSettle, children }) 
   const step = Math.min(PAGE_ROWS, page.size - 1);
   const firstVisible = () => measure(scroller.current).first;
   const pagers = [
-    ['First documents', 'arrow-up', () => rowWindow.moveTo(null, 'top')],
+    ['First documents', 'first', () => rowWindow.moveTo(null, 'top')],
     ['Previous page', 'chevron-left', () => (page.isFirst && firstVisible() <= step ? rowWindow.moveTo(null, 'top') : moveBefore.run(cursorAt(firstVisible()), step, 'top'))],
     ['Next page', 'chevron-right', () => rowWindow.moveTo(cursorAt(firstVisible() + step), 'top')],
-    ['Last documents', 'arrow-down', () => moveBefore.run(null, page.size - 1, 'bottom')],
+    ['Last documents', 'last', () => moveBefore.run(null, page.size - 1, 'bottom')],
   ];
   const hasOnePage = page.isFirst && page.isLast && page.rows.length <= step;
+  const { error } = rowWindow.page;
+  const liveness = html`<${Badge} dot tone=${error ? 'warning' : 'success'}>${error ? 'Reconnecting' : 'Live'}<//>`;
   return html`
     <div class="data-rows" ref=${scroller} role="group" aria-label="Documents" tabindex="0" onScroll=${onScroll} onKeyDown=${moveFocusBetweenRows}>${children}</div>
     <div class="data-rows-bar">
       ${status}
+      ${(rowWindow.isLoading || moveBefore.isBusy) && html`<span class="data-busy" role="status" aria-label="Loading"><span class="spinner" /></span>`}
+      ${liveness}
       ${pagers.map(([label, icon, onClick]) => html`<${Button} kind="ghost" small ...${{ label, icon, onClick }} disabled=${hasOnePage} />`)}
     </div>
   `;

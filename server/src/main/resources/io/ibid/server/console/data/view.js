@@ -19,7 +19,7 @@ function CollectionList({ names, current, onNew }) {
       <h2 class="wide-only">Collections</h2>
       ${can('write') && html`<${Button} kind="ghost" small icon="plus" label="New collection" onClick=${onNew} />`}
     </div>
-    <${SearchField} class="wide-only" label="Find a collection" value=${search} onChange=${setSearch} />
+    <${SearchField} label="Find a collection" value=${search} onChange=${setSearch} />
     ${found.map((name) => html`<${SideLink} key=${name} icon="table" href=${href(['data', name])} current=${name === current}>${name}<//>`)}
   `;
 }
