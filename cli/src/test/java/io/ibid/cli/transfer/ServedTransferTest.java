@@ -46,7 +46,8 @@ class ServedTransferTest {
     /** The status and the body. A request without a body is a GET. */
     private static String send(String key, String path, String body, String accept) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + server.port() + "/api/v5/" + path))
+                        URI.create("http://127.0.0.1:" + server.port() + "/api/v5/" + path)
+                                .normalize())
                 .header("Authorization", key)
                 .header("Accept", accept);
         if (!body.isEmpty()) {
@@ -74,6 +75,20 @@ class ServedTransferTest {
         assertThat(send("import?collection=a%2Bb&types&name=t.csv", table))
                 .startsWith("400")
                 .contains("t.csv", "line 2", "exists already");
+    }
+
+    @Test
+    void an_archive_carries_types_and_attachments_to_another_database() throws Exception {
+        String token = send("attachments/upload", "hello").substring(4).replace("}", ",\"metadata\":{}}");
+        send("import?collection=kept", "{\"_id\":1,\"file\":" + token + "}");
+        send("store/execute", "{\"statement\": \"UPDATE kept APPLY n INCREMENT BY 2\"}");
+        String archive = send("export?collection=kept&format=ibid", "");
+        assertThat(archive).contains("COUNTER", "ATTACHMENT", "aGVsbG8=");
+
+        send("databases", "{\"id\": \"copy\"}");
+        assertThat(send("../../copy/api/v5/import", archive.substring(4))).contains("1 document and 1 attachment");
+        assertThat(send("../../copy/api/v5/export?collection=kept&format=ibid", ""))
+                .isEqualTo(archive);
     }
 
     @Test

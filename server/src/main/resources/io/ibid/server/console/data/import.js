@@ -10,6 +10,10 @@ import { TransferStatus, useTransfer } from './transfer.js';
 const PREVIEW_BYTES = 5_000_000;
 const PREVIEW_DELAY_MS = 250;
 
+/** A server closes the connection when an upload is too large, and a browser then cannot read the reason. */
+const DEFAULT_UPLOAD_BYTES = 100 * 2 ** 20;
+const LARGE_FILE_ADVICE = 'A server accepts 100 MiB unless --max-attachment allows more. Compress the file with gzip, or use ibid import.';
+
 const CONFLICT_POLICIES = [
   { value: 'fail', label: 'Stop the import' },
   { value: 'nothing', label: 'Keep the stored document' },
@@ -99,6 +103,7 @@ export function ImportDialog({ selection, onClose }) {
         </div>
         <${Options} options=${options} onChange=${setOptions} />
       </fieldset>
+      ${file?.size > DEFAULT_UPLOAD_BYTES && html`<${Notice} tone="warning">${LARGE_FILE_ADVICE}<//>`}
       ${preview.report && html`<${CodeBlock} label="Preview" text=${preview.report.join('\n')} />`}
       <${TransferStatus} transfer=${transfer.progress || transfer.error ? transfer : preview} />
     <//>

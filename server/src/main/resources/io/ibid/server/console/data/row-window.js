@@ -46,19 +46,26 @@ export function useRowWindow(selection, initialCursor) {
     if (canShrink) setSize(Math.max(2, Math.floor(size / 4)));
   }, [error]);
 
+  const moves = useRef(0);
+  function moveTo(cursor, scrollTo) {
+    moves.current++;
+    setPosition({ cursor, scrollTo });
+  }
+
   /** Begins the window `count` rows before a cursor, or before the end if it is null. A later move wins over this one. */
   async function moveBefore(cursor, count, scrollTo) {
+    const move = ++moves.current;
     const limit = cursor ? count + 1 : count;
     const { items: earlier } = await execute(...selectBackwards(selection, cursor, limit));
     const start = earlier.length < limit ? null : cursorOf(toRow(earlier.at(-1)), selection.sort);
-    setPosition((latest) => (latest === position ? { cursor: start, scrollTo } : latest));
+    if (move === moves.current) moveTo(start, scrollTo);
   }
 
   return {
     /** @type {import('../hooks.js').Resource} of a `Page` */
     page: { data: shown.current, error: canShrink ? undefined : error, reload },
     isLoading: !items,
-    moveTo: (cursor, scrollTo) => setPosition({ cursor, scrollTo }),
+    moveTo,
     moveBefore,
   };
 }

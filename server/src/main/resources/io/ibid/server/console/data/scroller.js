@@ -78,7 +78,7 @@ export function Scroller({ rowWindow, page, sort, status, onSettle, children }) 
 
   /** A window that large documents have shrunk moves only by the buttons. */
   function slide() {
-    if (rowWindow.isLoading || moveBefore.isBusy || page.size < WINDOW_ROWS) return;
+    if (rowWindow.isLoading || rowWindow.page.error || moveBefore.isBusy || page.size < WINDOW_ROWS) return;
     const { first, last } = measure(scroller.current);
     if (!page.isFirst && first < MARGIN_ROWS) moveBefore.run(cursorAt(0), 2 * MARGIN_ROWS);
     else if (!page.isLast && last >= page.size - MARGIN_ROWS && first > MARGIN_ROWS + 5) rowWindow.moveTo(cursorAt(first - MARGIN_ROWS - 5));
