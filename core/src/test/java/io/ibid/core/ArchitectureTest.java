@@ -52,7 +52,8 @@ class ArchitectureTest {
         IMPORTS.put("channel", List.of("auth", "store", "value", "env"));
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put(
-                "sync", List.of("auth", "channel", "store", "settings", "query", "crdt", "storage", "value", "env"));
+                "sync",
+                List.of("auth", "channel", "mesh", "store", "settings", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("route", List.of("auth", "channel", "mesh", "value", "env"));
         IMPORTS.put("remote", List.of("auth", "channel", "route", "value", "env"));
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));

@@ -1,6 +1,8 @@
 package io.ibid.core.database;
 
 import io.ibid.core.live.LiveQueries;
+import io.ibid.core.mesh.ChooserSettings;
+import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
@@ -15,6 +17,7 @@ final class ActiveSettings {
     private final Parameters parameters;
     private final SyncEngine sync;
     private final Presence presence;
+    private final ConnectionChooser chooser;
     private final Revocations revocations;
     private final LiveQueries liveQueries;
     /** Derived from the values that were read last. */
@@ -26,15 +29,25 @@ final class ActiveSettings {
             Parameters parameters,
             SyncEngine sync,
             Presence presence,
+            ConnectionChooser chooser,
             Revocations revocations,
             LiveQueries liveQueries) {
         this.parameters = parameters;
         this.sync = sync;
         this.presence = presence;
+        this.chooser = chooser;
         this.revocations = revocations;
         this.liveQueries = liveQueries;
         this.cached = StatementSettings.of(parameters.current(), sync);
         this.observed = cached.reading();
+    }
+
+    static ChooserSettings ofChooser(ParameterValues values) {
+        return new ChooserSettings(
+                values.get(Catalogue.MESH_CHOOSER_MAX_WLAN_CONNECTIONS),
+                values.get(Catalogue.MESH_CHOOSER_MAX_ACTIVE_BLE_CLIENTS),
+                values.get(Catalogue.MESH_CHOOSER_AVOID_REDUNDANT_BLUETOOTH),
+                values.get(Catalogue.PRESENCE_USE_MULTIHOP));
     }
 
     /** Any thread. */
@@ -57,6 +70,7 @@ final class ActiveSettings {
         sync.setInitialSync(InitialSync.of(values));
         revocations.setEnforced(values.get(Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
+        chooser.setSettings(ofChooser(values));
         sync.status()
                 .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
         ReadSettings reading = current().reading();

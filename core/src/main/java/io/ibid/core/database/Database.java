@@ -11,6 +11,7 @@ import io.ibid.core.live.LiveQueries;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.ConnectionChooser;
+import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RoutedQueries;
@@ -111,7 +112,18 @@ public final class Database {
                 config.sync().isServer(),
                 env,
                 grant -> revocations().find(grant));
-        this.chooser = new ConnectionChooser(sync::connect, sync::disconnect);
+        this.chooser = new ConnectionChooser(
+                presence.own(),
+                env.clock(),
+                env.timers(),
+                env.randomness(),
+                sync.meshLinks(),
+                () -> MeshTopology.of(presence.graph()),
+                ActiveSettings.ofChooser(parameters.current()));
+        presence.whenChanged(chooser::meshChanged);
+        if (!config.sync().isServer()) {
+            announceTopics();
+        }
         this.remoteQueries = new RemoteQueries(
                 env.timers(), () -> parameters.current().get(Catalogue.MAX_OPEN_REMOTE_QUERY_REQUESTS));
         this.revocations =
@@ -123,7 +135,7 @@ public final class Database {
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
         List.of(attachments, presence, remoteQueries, revocations, circuits).forEach(sync::addSideChannel);
-        this.settings = new ActiveSettings(parameters, sync, presence, revocations, liveQueries);
+        this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();
         new Housekeeping(this, env.timers(), config).start();
@@ -133,6 +145,18 @@ public final class Database {
         this.forbidden = new ForbiddenDocuments(this, env);
         this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
         this.indexing = new Indexing(writer);
+    }
+
+    private void announceTopics() {
+        try (Published opened = store.published()) {
+            LocalTopics topics = new LocalTopics(sync, opened.collections(), summary -> {
+                presence.setSubscriptions(summary);
+                chooser.setSubscriptions(summary);
+            });
+            sync.whenInterestsChange(topics::update);
+            publisher.listen(topics::onCommit);
+            topics.update();
+        }
     }
 
     private void endRevoked(Function<Grant, @Nullable Revocation> revoked) {
@@ -226,9 +250,16 @@ public final class Database {
     public void setLogin(Login login) {
         sync.setLogin(login);
         presence.setLogin(login);
+        chooser.resetBackoff();
         if (evictsForbidden) {
             forbidden.apply(login.grant().permissions());
         }
+    }
+
+    /** Loop. Allows links to discovered peers only within this group, and announces it. */
+    public void setSyncGroup(long group) {
+        presence.setSyncGroup(group);
+        chooser.setSyncGroup(group);
     }
 
     /** Loop, except for listing and finding. The revoked logins. */

@@ -45,4 +45,9 @@ public record ConnectionFailure(Kind kind, String text) {
         CLOSED,
         OTHER
     }
+
+    /** Whether nobody has answered at the address. */
+    public boolean isUnreachable() {
+        return kind == Kind.UNKNOWN_HOST || kind == Kind.REFUSED || kind == Kind.NO_RESPONSE;
+    }
 }

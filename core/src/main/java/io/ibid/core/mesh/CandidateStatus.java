@@ -1,5 +1,6 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import org.jspecify.annotations.Nullable;
 
@@ -9,10 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param source who reported the candidate, such as {@code mdns}
  * @param peer its key, once a handshake or the presence graph has shown it
  * @param address where a dial last succeeded; empty if none has
- * @param lastError why the last attempt failed; empty if it did not
+ * @param failure why the last attempt failed; null if it did not
  */
 public record CandidateStatus(
-        String source, Candidate candidate, @Nullable PeerKey peer, State state, String address, String lastError) {
+        String source,
+        Candidate candidate,
+        @Nullable PeerKey peer,
+        State state,
+        String address,
+        @Nullable ConnectionFailure failure) {
+
+    /** The text of the failure, or an empty string. */
+    public String lastError() {
+        return failure == null ? "" : failure.text();
+    }
 
     public enum State {
         /** A link to the peer is open, whichever end dialed it. */

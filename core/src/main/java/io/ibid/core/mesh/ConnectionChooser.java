@@ -1,44 +1,156 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.env.Timers;
+import io.ibid.core.mesh.ConnectionRule.Dial;
+import io.ibid.core.mesh.ConnectionRule.Drop;
+import io.ibid.core.mesh.ConnectionRule.Move;
+import io.ibid.core.mesh.ConnectionRule.Reason;
+import io.ibid.core.threshold.ChooserThreshold;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
-/** Connects to discovered peers. Loop only, except for {@link #statuses}. */
+/**
+ * Opens and closes links to discovered peers as the {@link ConnectionRule} proposes. The presence graph lags behind the links by about a
+ * second, and all peers react to the same change. So a move is made only once its reason has held for a delay, which differs from peer to
+ * peer. A peer without neighbors has nothing to wait for, and dials at once. Nothing is polled.
+ *
+ * <p>Loop only, except where a method says otherwise.
+ */
 public final class ConnectionChooser {
-    private final Consumer<String> connect;
-    private final Consumer<String> disconnect;
-    private final SortedMap<String, List<Candidate>> bySource = new TreeMap<>();
-    private SortedSet<String> dialed = new TreeSet<>();
-    private volatile List<CandidateStatus> statuses = List.of();
+    private static final Logger log = Logs.of(ConnectionChooser.class);
+
+    /** The time that a change of the links needs to show in the presence graph. */
+    private static final long SETTLE_MS = 1_000;
+
+    private static final long JITTER_MS = 2_000;
+
+    /** The unit of the delays that grow with the size of the mesh. */
+    private static final long STEP_MS = 500;
+
+    /** Changes within this time are evaluated together. */
+    private static final long BATCH_MS = 10;
+
+    private record Plan(Move move, long dueMs) {}
+
+    private record Wakeup(Timers.Timer timer, long atMs) {}
+
+    private final PeerKey self;
+    private final Clock clock;
+    private final Timers timers;
+    private final Randomness randomness;
+    private final MeshLinks links;
+    private final Supplier<MeshTopology> topology;
+    private final SortedMap<String, Map<Candidate, DiscoveredPeer>> bySource = new TreeMap<>();
+    private final Map<Reason, Plan> plans = new EnumMap<>(Reason.class);
+
+    /** The peers whose dial may still be pending, even if their source has withdrawn them. */
+    private final List<DiscoveredPeer> dialing = new ArrayList<>();
+
+    private volatile List<DiscoveredPeer> peers = List.of();
     private volatile long syncGroup;
+    private ChooserSettings settings;
+    private SubscriptionSummary subscriptions = SubscriptionSummary.NONE;
+    private @Nullable Wakeup wakeup;
 
-    public ConnectionChooser(Consumer<String> connect, Consumer<String> disconnect) {
-        this.connect = connect;
-        this.disconnect = disconnect;
+    /** The owner calls {@link #meshChanged} whenever the topology has changed. */
+    public ConnectionChooser(
+            PeerKey self,
+            Clock clock,
+            Timers timers,
+            Randomness randomness,
+            MeshLinks links,
+            Supplier<MeshTopology> topology,
+            ChooserSettings settings) {
+        this.self = self;
+        this.clock = clock;
+        this.timers = timers;
+        this.randomness = randomness;
+        this.links = links;
+        this.topology = topology;
+        this.settings = settings;
+        links.configure(settings, syncGroup);
+        links.whenChanged(this::meshChanged);
     }
 
-    /** Replaces the candidates that this source has reported. */
+    // ---- inputs
+
+    /** Replaces the candidates of one source. A candidate that is new or has changed starts without backoff; a withdrawn one keeps its link. */
     public void setCandidates(String source, List<Candidate> candidates) {
-        bySource.put(source, candidates);
-        List<CandidateStatus> all = new ArrayList<>();
-        SortedSet<String> addresses = new TreeSet<>();
-        bySource.forEach((name, reported) -> reported.forEach(candidate -> {
-            all.add(new CandidateStatus(name, candidate, null, CandidateStatus.State.PENDING, "", ""));
-            addresses.add(candidate.addresses().getFirst());
-        }));
-        dialed.stream().filter(address -> !addresses.contains(address)).forEach(disconnect);
-        addresses.forEach(connect);
-        dialed = addresses;
-        statuses = List.copyOf(all);
+        Map<Candidate, DiscoveredPeer> before = bySource.getOrDefault(source, new LinkedHashMap<>());
+        Map<Candidate, DiscoveredPeer> after = new LinkedHashMap<>();
+        for (Candidate candidate : candidates.subList(0, ChooserThreshold.SOURCE_CANDIDATES.cap(candidates.size()))) {
+            DiscoveredPeer known = before.get(candidate);
+            after.put(
+                    candidate,
+                    known != null ? known : new DiscoveredPeer(self, source, candidate, clock.monotonicMs()));
+        }
+        bySource.put(source, after);
+        peers = bySource.values().stream()
+                .flatMap(ofSource -> ofSource.values().stream())
+                .toList();
+        meshChanged();
     }
 
+    /** Closes the discovered links if the group changes, because their peers are in the former one. */
     public void setSyncGroup(long group) {
-        syncGroup = group;
+        if (group != syncGroup) {
+            syncGroup = group;
+            disconnectAll("the peer has changed its sync group");
+            reconfigure();
+        }
+    }
+
+    public void setSettings(ChooserSettings next) {
+        if (!next.equals(settings)) {
+            settings = next;
+            reconfigure();
+        }
+    }
+
+    private void reconfigure() {
+        links.configure(settings, syncGroup);
+        resetBackoff();
+    }
+
+    /** Dials without regard to earlier failures, because their cause may be gone, as after a new login. */
+    public void resetBackoff() {
+        peers.forEach(peer -> peer.resetBackoff(clock.monotonicMs()));
+        meshChanged();
+    }
+
+    public void setSubscriptions(SubscriptionSummary summary) {
+        subscriptions = summary;
+        meshChanged();
+    }
+
+    /** Closes all discovered links. The rule opens new ones while it has candidates. */
+    public void disconnectAll(String reason) {
+        links.neighbors().stream()
+                .filter(Neighbor::isDiscovered)
+                .forEach(neighbor -> links.drop(neighbor.key(), reason));
+    }
+
+    /** Costs nothing while this peer has neither candidates nor discovered links. */
+    public void meshChanged() {
+        if (!peers.isEmpty() || links.hasDiscoveredLinks()) {
+            wakeAt(clock.monotonicMs() + BATCH_MS);
+        } else {
+            plans.clear();
+        }
     }
 
     /** Any thread. */
@@ -46,8 +158,161 @@ public final class ConnectionChooser {
         return syncGroup;
     }
 
-    /** Any thread. */
+    /** Any thread. The candidates of all sources. */
     public List<CandidateStatus> statuses() {
-        return statuses;
+        return peers.stream().map(DiscoveredPeer::status).toList();
+    }
+
+    // ---- deciding
+
+    private void wakeAt(long atMs) {
+        Wakeup pending = wakeup;
+        if (pending == null || atMs < pending.atMs()) {
+            if (pending != null) {
+                pending.timer().cancel();
+            }
+            wakeup = new Wakeup(timers.after(Math.max(0, atMs - clock.monotonicMs()), this::evaluate), atMs);
+        }
+    }
+
+    /** Makes at most one move, because each changes what the others should be. */
+    private void evaluate() {
+        wakeup = null;
+        long nowMs = clock.monotonicMs();
+        ConnectionRule rule = consultRule(nowMs);
+        if (!links.isRunning()) {
+            plans.clear();
+            peers.forEach(peer -> peer.resetBackoff(nowMs)); // the next start dials at once
+            return;
+        }
+        for (Reason reason : Reason.values()) {
+            Move move = rule.propose(reason);
+            Plan plan = plans.remove(reason);
+            if (move == null) {
+                continue;
+            }
+            // A peer that has only just been discovered gets the time to dial by itself.
+            if (plan == null || (reason == Reason.BRIDGE && !move.equals(plan.move()))) {
+                plan = new Plan(move, nowMs + delayMs(reason, move, rule));
+            }
+            if (plan.dueMs() <= nowMs) {
+                make(move, reason, nowMs);
+                wakeAt(nowMs + BATCH_MS);
+                return;
+            }
+            plans.put(reason, plan);
+            wakeAt(plan.dueMs());
+        }
+    }
+
+    /** Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes dialable. */
+    private ConnectionRule consultRule(long nowMs) {
+        MeshTopology mesh = topology.get();
+        ConnectionRule rule = new ConnectionRule(self, subscriptions, settings, links.neighbors(), mesh, nowMs);
+        dialing.removeIf(peer -> !peer.isDialing());
+        long nextMs = Long.MAX_VALUE;
+        for (Map.Entry<String, Map<Candidate, DiscoveredPeer>> source : bySource.entrySet()) {
+            long turnMs = rule.hasNeighbors() ? nowMs : nextTurnMs(source.getKey(), nowMs);
+            for (DiscoveredPeer peer : source.getValue().values()) {
+                peer.resolveKey(mesh);
+                long dueMs = isDialing(peer.candidate()) ? Long.MAX_VALUE : Math.max(peer.dueMs(), turnMs);
+                peer.publishStatus(rule.consider(peer, dueMs <= nowMs));
+                long changeMs = dueMs > nowMs ? dueMs : peer.declinedUntilMs();
+                nextMs = changeMs > nowMs ? Math.min(nextMs, changeMs) : nextMs;
+            }
+        }
+        if (nextMs != Long.MAX_VALUE) {
+            wakeAt(nextMs);
+        }
+        return rule;
+    }
+
+    /**
+     * Paces the first contact, which has no delay of its own. A dial to a dead address takes seconds, so the next does not wait for its end.
+     * Sources do not wait for each other at all.
+     */
+    private long nextTurnMs(String source, long nowMs) {
+        return dialing.stream()
+                .filter(peer -> peer.source().equals(source))
+                .mapToLong(peer -> peer.dialingSinceMs() + ChooserThreshold.DIAL_STAGGER_MS.value())
+                .max()
+                .orElse(nowMs);
+    }
+
+    private boolean isDialing(Candidate candidate) {
+        for (DiscoveredPeer peer : dialing) {
+            if (peer.candidate().addresses().equals(candidate.addresses())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** When many peers see the same outsider, the one with the smallest hash dials first, and twice as many with each step. */
+    private long delayMs(Reason reason, Move move, ConnectionRule rule) {
+        return switch (reason) {
+            case OVER_LIMIT, FORCED, FIRST_CONTACT -> 0;
+            case BRIDGE -> SETTLE_MS + (move instanceof Dial dial ? stepsMs(rule.bridgesBefore(dial.peer())) : 0);
+            case PROBE -> STEP_MS;
+            case RETRY -> stepsMs(rule.meshSize());
+            case UPGRADE -> randomness.below(STEP_MS);
+            case OVERLAP -> SETTLE_MS + randomness.below(SETTLE_MS);
+            case TRIM, RELIEF, SHORTCUT -> 2 * SETTLE_MS + randomness.below(JITTER_MS);
+        };
+    }
+
+    private static long stepsMs(double competitors) {
+        return (long) (STEP_MS * StrictMath.log1p(competitors) / StrictMath.log(2));
+    }
+
+    // ---- acting
+
+    private void make(Move move, Reason reason, long nowMs) {
+        switch (move) {
+            case Drop(PeerKey peer, String text) -> links.drop(peer, text);
+            case Dial(DiscoveredPeer peer) -> {
+                log.debug(
+                        "Dialing the discovered peer at {}: {}",
+                        peer.candidate().addresses(),
+                        reason);
+                peer.onDial(nowMs);
+                dialing.add(peer);
+                links.dial(peer.candidate(), new Attempt(peer));
+            }
+        }
+    }
+
+    private final class Attempt implements MeshLinks.DialListener {
+        private final DiscoveredPeer peer;
+
+        Attempt(DiscoveredPeer peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public boolean identified(PeerKey key, String address) {
+            long nowMs = clock.monotonicMs();
+            boolean isProbe = peer.key() == null && !peer.candidate().isForced();
+            peer.onIdentified(key, address, nowMs);
+            meshChanged();
+            return !isProbe
+                    || new ConnectionRule(self, subscriptions, settings, links.neighbors(), topology.get(), nowMs)
+                            .wantsLinkTo(key);
+        }
+
+        @Override
+        public void ended(MeshLinks.Outcome outcome) {
+            ConnectionFailure failure = outcome.failure();
+            if (failure != null) {
+                boolean isNews = peer.candidate().isForced() && !failure.equals(peer.lastFailure());
+                log.atLevel(isNews ? Level.WARN : Level.DEBUG)
+                        .log(
+                                "Cannot connect to the discovered peer at {}: {}; retrying",
+                                peer.candidate().addresses(),
+                                failure.text());
+            }
+            peer.onEnded(outcome, clock.monotonicMs(), randomness);
+            meshChanged();
+        }
     }
 }

@@ -36,7 +36,7 @@ public record SubscriptionSummary(List<Topic> topics) {
             return new SubscriptionSummary(List.copyOf(topics));
         }
         return new SubscriptionSummary(topics.stream()
-                .map(topic -> topic.isExact() && topic.filter() != Topic.ALL ? topic.withFilter(Topic.SOME) : topic)
+                .map(topic -> topic.isFiltered() ? topic.withFilter(Topic.SOME) : topic)
                 .distinct()
                 .limit(ChooserThreshold.SUMMARY_TOPICS.value())
                 .toList());

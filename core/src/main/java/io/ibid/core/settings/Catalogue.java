@@ -117,7 +117,11 @@ public final class Catalogue {
     public static final Parameter<Long> REMOTE_QUERY_RESPONSE_SIZE_LIMIT_BYTES =
             whole("remote_query_response_size_limit_bytes", 1024, 10_485_760, AT_ONCE);
     public static final Parameter<Long> MESH_CHOOSER_MAX_WLAN_CONNECTIONS =
-            whole("mesh_chooser_max_wlan_connections", 0, 6, NONE);
+            whole("mesh_chooser_max_wlan_connections", 0, 6, AT_ONCE);
+    public static final Parameter<Long> MESH_CHOOSER_MAX_ACTIVE_BLE_CLIENTS =
+            whole("mesh_chooser_max_active_ble_clients", 0, 4, AT_ONCE);
+    public static final Parameter<Boolean> MESH_CHOOSER_AVOID_REDUNDANT_BLUETOOTH =
+            flag("mesh_chooser_avoid_redundant_bluetooth", false, AT_ONCE);
     public static final Parameter<Long> TCP_SERVER_BIND_MDNS_SERVER_PORT =
             added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), AT_ONCE);
     public static final Parameter<List<ListedPeer>> TRANSPORTS_DISCOVERED_PEERS =
@@ -142,8 +146,6 @@ public final class Catalogue {
     static {
         // Parts of the original that Ibid does not have; programs set these, and they must not fail for it.
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
-        whole("mesh_chooser_max_active_ble_clients", 0, 4, NONE);
-        flag("mesh_chooser_avoid_redundant_bluetooth", false, NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);
         flag("disable_replication_gc_on_evict", false, NONE);
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * smaller key dialed. Both peers must reach the same decision, or each would close the link that the other keeps. Loop only.
  */
 final class DuplicateLinks {
-    private static final String DUPLICATE = "there is another link between the two peers";
+    static final String DUPLICATE = "there is another link between the two peers";
     private static final String REPLACED = "the two peers have moved to a better link";
 
     private DuplicateLinks() {}

@@ -21,6 +21,7 @@ import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.LinkTerms.Origin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +43,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private final SyncHost host;
     private final ReceiverRegistry receivers;
     private final Admission admission;
+    private final DiscoveredLinks discovered;
     private final DisconnectLog disconnectLog = new DisconnectLog();
     private final RecentRejections rejections;
     private final List<SideChannel> sideChannels = new ArrayList<>();
@@ -62,9 +64,14 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
         this.receivers = receivers;
+        this.discovered = new DiscoveredLinks(host, this);
         this.rejections = new RecentRejections(host.env().clock());
         this.admission =
                 new Admission(host.config().peerKey(), host.env().clock(), host.storeIdRenewal(), host.peers());
+    }
+
+    DiscoveredLinks discovered() {
+        return discovered;
     }
 
     void addSideChannel(SideChannel channel) {
@@ -113,6 +120,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         if (!isRunning) {
             isRunning = true;
             dialers.values().forEach(Dialer::dial);
+            discovered.notifyListener();
             host.refreshStatus();
         }
     }
@@ -127,6 +135,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
                 dialer.stop("the peer is stopping");
             }
             host.peers().save();
+            discovered.notifyListener();
             host.refreshStatus();
         }
     }
@@ -152,19 +161,25 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     private Dialer newDialer(String address) {
         ReconnectBackoff backoff = new ReconnectBackoff(host.env(), () -> retryIntervalMs);
-        return new Dialer(host.env(), address, backoff, this::newSession, host::refreshStatus);
+        return new Dialer(
+                host.env(), address, backoff, link -> newSession(link, Origin.CONFIGURED), host::refreshStatus);
     }
 
     Session accept(Link link) {
-        Session session = newSession(link);
+        return open(link, Origin.CONFIGURED);
+    }
+
+    /** Starts a session on a link that no {@link Dialer} owns. */
+    Session open(Link link, Origin origin) {
+        Session session = newSession(link, origin);
         if (!isRunning) {
             session.fail(FaultCode.STOPPING, "sync is stopped at this peer");
         }
         return session;
     }
 
-    private Session newSession(Link link) {
-        Session session = new Session(host, this, link);
+    private Session newSession(Link link, Origin origin) {
+        Session session = new Session(host, this, link, discovered.terms(origin));
         sessions.add(session);
         return session;
     }
@@ -176,6 +191,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         List<Session> ofPeer = sessionsByPeer.computeIfAbsent(remote.peerKey(), first -> new ArrayList<>(1));
         ofPeer.add(session);
         ofPeer.sort(Comparator.comparingInt(sessions::indexOf)); // HELLOs arrive in any order
+        discovered.onHello(session, remote);
         admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
         if (session.isEnded()) {
             return;
@@ -213,6 +229,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
             dialer.reportFailure(new ConnectionFailure(
                     failure.kind(),
                     (isFromRemote ? "the remote peer rejected the connection: " : "the handshake failed: ") + text));
+        } else if (DiscoveredLinks.isDiscovered(session)
+                && !session.wasEstablished()
+                && (code == FaultCode.SELF || !code.needsUserAction())) {
+            log.debug("The handshake with the discovered peer {} has failed: {}", session.name(), text);
         } else {
             disconnectLog.log(session, code, text, isFromRemote);
         }
@@ -270,6 +290,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         if (dialer != null) {
             dialer.onClosed(session, reason, sessions);
         }
+        discovered.onClosed(session, reason);
         if (remote != null) {
             discardBackfillsIfReplaced(remote.peerKey(), remote.storeId());
         }

@@ -10,6 +10,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
@@ -64,6 +65,7 @@ public final class SyncEngine {
     private final ReceiverRegistry receivers;
     private final SessionRegistry sessions;
     private final SyncStatus status;
+    private Runnable interestListener = () -> {};
 
     /** The subscribed collections of which this peer's login may read nothing. Each was logged once. */
     private Set<String> unreadable = Collections.emptySet();
@@ -158,7 +160,17 @@ public final class SyncEngine {
         sessions.rejections().add(address, peer, failure);
     }
 
+    /** The links to discovered peers, for the connection chooser. */
+    public MeshLinks meshLinks() {
+        return sessions.discovered();
+    }
+
     // ---- settings
+
+    /** Sets who is called when the subscriptions, the sync scopes or the login have changed. */
+    public void whenInterestsChange(Runnable listener) {
+        interestListener = listener;
+    }
 
     /** Sets the longest delay between two dials of an unreachable address; 0 restores the default. See {@link ReconnectBackoff}. */
     public void setRetryIntervalMs(long intervalMs) {
@@ -171,6 +183,7 @@ public final class SyncEngine {
             host.access().restrictTo(scopes);
             host.deliveries().restrictTo(scopes);
             sessions.all().forEach(Session::onFilterChanged);
+            interestListener.run();
         }
     }
 
@@ -183,6 +196,7 @@ public final class SyncEngine {
             sessions.all()
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
             warnOfUnreadableSubscriptions();
+            interestListener.run();
         }
     }
 
@@ -234,6 +248,7 @@ public final class SyncEngine {
         }
         warnOfUnreadableSubscriptions();
         sessions.all().forEach(Session::onSubscriptionsChanged);
+        interestListener.run();
         status.scheduleRefresh();
     }
 

@@ -22,6 +22,7 @@ import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.wire.LinkTerms;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.StoreThreshold;
@@ -74,6 +75,7 @@ public final class Session implements Link.Handler, SessionContext {
     private final SyncHost host;
     private final SessionHost owner;
     private final Link link;
+    private final LinkTerms terms;
     private final FrameWriter out;
     private final FrameReader in;
     private final Handshake handshake;
@@ -81,6 +83,8 @@ public final class Session implements Link.Handler, SessionContext {
     private final Pacer pacer;
     private final ChannelMultiplexer sideChannels;
     private Phase phase = Phase.HANDSHAKE;
+
+    private LinkTerms remoteTerms = LinkTerms.NONE;
 
     /** Set by a valid HELLO, even if the peer is not admitted. */
     private @Nullable RemotePeer remote;
@@ -97,10 +101,11 @@ public final class Session implements Link.Handler, SessionContext {
     private Timers.@Nullable Timer tickTimer;
 
     /** Starts the handshake by sending HELLO. */
-    public Session(SyncHost host, SessionHost owner, Link link) {
+    public Session(SyncHost host, SessionHost owner, Link link, LinkTerms terms) {
         this.host = host;
         this.owner = owner;
         this.link = link;
+        this.terms = terms;
         this.sideChannels = new ChannelMultiplexer(host, owner.sideChannels());
         this.in = new FrameReader(host.ablation());
         this.handshake = new Handshake(host, link);
@@ -110,6 +115,7 @@ public final class Session implements Link.Handler, SessionContext {
         event(() -> {
             send(handshake.hello());
             owner.sideChannels().forEach(channel -> out.addIntroduction(channel.introduction()));
+            out.addLinkTerms(terms);
             tick();
         });
     }
@@ -170,6 +176,9 @@ public final class Session implements Link.Handler, SessionContext {
             }
             in.open(frame);
             for (Message message = in.next(); message != null && !isEnded(); message = in.next()) {
+                if (message instanceof Message.Hello) {
+                    remoteTerms = in.linkTerms(frame);
+                }
                 Message passed = owner.interceptor().inbound(this, message);
                 if (passed != null) {
                     dispatch(passed);
@@ -554,6 +563,15 @@ public final class Session implements Link.Handler, SessionContext {
 
     public boolean isWith(PeerKey peer) {
         return remote != null && remote.peerKey().equals(peer);
+    }
+
+    /** Why the dialer has dialed. At the other end it is CONFIGURED until the HELLO arrives. */
+    public LinkTerms.Origin origin() {
+        return link.isDialler() ? terms.origin() : remoteTerms.origin();
+    }
+
+    public LinkTerms remoteTerms() {
+        return remoteTerms;
     }
 
     public Link link() {

@@ -92,6 +92,26 @@ public final class FrameReader {
         return rest.remaining() > 0 && rest.u8() == MessageType.INTRODUCTION ? rest.blob() : new byte[0];
     }
 
+    /** Returns the terms among the skippable messages that follow the HELLO just read from this frame. Consumes nothing. */
+    public LinkTerms linkTerms(byte[] frame) {
+        ByteReader rest = new ByteReader(frame, in.position(), frame.length);
+        try {
+            while (rest.remaining() > 0) {
+                int number = rest.u8();
+                if (number < MessageType.SKIPPABLE_FROM) {
+                    break;
+                }
+                byte[] body = rest.blob();
+                if (number == MessageType.LINK_TERMS) {
+                    return LinkTerms.decode(body);
+                }
+            }
+        } catch (IbidException e) {
+            throw new ProtocolException("malformed message after HELLO: " + e.getMessage());
+        }
+        return LinkTerms.NONE;
+    }
+
     /** The next message of the frame, or null at its end. */
     public @Nullable Message next() {
         while (in.remaining() > 0) {

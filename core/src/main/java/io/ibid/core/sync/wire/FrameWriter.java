@@ -150,6 +150,13 @@ public final class FrameWriter {
         }
     }
 
+    /** Appends the terms to the frame of HELLO, after the introduction. */
+    public void addLinkTerms(LinkTerms terms) {
+        if (!terms.equals(LinkTerms.NONE)) {
+            out.u8(MessageType.LINK_TERMS).blob(terms.encode());
+        }
+    }
+
     private void hello(Message.Hello m) {
         out.varint(m.protocol())
                 .text(m.databaseId())

@@ -29,6 +29,9 @@ enum MessageType {
     /** Peer metadata after HELLO, for the application that approves the connection. Sessions skip it. */
     static final int INTRODUCTION = 0x80;
 
+    /** The {@link LinkTerms}, after HELLO and the introduction. They are read together with HELLO. */
+    static final int LINK_TERMS = 0x88;
+
     static final int RESUME_TOKEN = 0x01;
     static final int RESUME_TAGS = 0x02;
     static final int RESUME_EVICTED = 0x04;

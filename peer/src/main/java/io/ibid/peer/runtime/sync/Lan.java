@@ -104,10 +104,14 @@ final class Lan {
 
     /** Takes effect at once if sync is active. Turning the LAN off closes the links to discovered peers. */
     synchronized void configure(LanMode newMode, long newSyncGroup) {
+        boolean isTurnedOff = newMode == LanMode.OFF && mode != LanMode.OFF;
         mode = newMode;
         syncGroup = newSyncGroup;
-        loop.execute(() -> database.chooser().setSyncGroup(newSyncGroup));
+        loop.execute(() -> database.setSyncGroup(newSyncGroup));
         reconcile();
+        if (isTurnedOff) {
+            loop.execute(() -> database.chooser().disconnectAll("the peer has turned the LAN off"));
+        }
     }
 
     synchronized void setSyncGroup(long group) {

@@ -1,0 +1,268 @@
+package io.ibid.simulation;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.env.Timers;
+import io.ibid.core.mesh.Candidate;
+import io.ibid.core.mesh.ChooserSettings;
+import io.ibid.core.mesh.ConnectionChooser;
+import io.ibid.core.mesh.MeshLinks;
+import io.ibid.core.mesh.MeshTopology;
+import io.ibid.core.mesh.Neighbor;
+import io.ibid.core.mesh.SubscriptionSummary;
+import io.ibid.simulation.network.VirtualTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mesh of production {@link ConnectionChooser}s without databases, cheap enough for a thousand peers. Sessions and presence are modelled:
+ * a link opens after a few milliseconds unless an end is full, and all peers see one presence graph, which is one to two seconds old.
+ */
+final class ModelMesh {
+    private static final long PRESENCE_US = 1_000_000;
+    private static final long DIAL_TIMEOUT_US = 10_000_000;
+    private static final ChooserSettings SETTINGS = new ChooserSettings(6, 4, false, true);
+
+    private final VirtualTime time = new VirtualTime();
+    private final SplittableRandom random;
+    private final List<Peer> peers = new ArrayList<>();
+    private final TreeMap<PeerKey, Peer> byKey = new TreeMap<>();
+    private BiPredicate<Integer, Integer> inRange = (a, b) -> true;
+    private MeshTopology presence = new MeshTopology(List.of());
+    private long dials;
+    private long linkChanges;
+    private long linkChangesInPresence;
+
+    ModelMesh(long seed) {
+        this.random = new SplittableRandom(seed);
+        gossip();
+    }
+
+    /** The new peers, and those in range of them, discover each other within a second. */
+    void join(int count) {
+        for (int i = 0; i < count; i++) {
+            Peer peer = new Peer();
+            peers.add(peer);
+            byKey.put(peer.key, peer);
+        }
+        discover();
+    }
+
+    /** Random peers stop. Discovery keeps reporting them until the next {@link #join}. */
+    void leave(int count) {
+        for (int i = 0; i < count; i++) {
+            List<Integer> running = running();
+            Peer peer = peers.get(running.get(random.nextInt(running.size())));
+            peer.isUp = false;
+            List.copyOf(peer.links.keySet()).forEach(other -> peer.close(peers.get(other), false));
+        }
+    }
+
+    /** Breaks the links that are out of range from now on. */
+    void setRange(BiPredicate<Integer, Integer> range) {
+        inRange = range;
+        for (Peer peer : peers) {
+            List.copyOf(peer.links.keySet()).stream()
+                    .filter(other -> !range.test(peer.number, other))
+                    .forEach(other -> peer.close(peers.get(other), false));
+        }
+        discover();
+    }
+
+    private void discover() {
+        running().stream()
+                .map(peers::get)
+                .forEach(peer -> peer.after(
+                        random.nextLong(1_000),
+                        () -> peer.chooser.setCandidates(
+                                "mdns",
+                                visibleFrom(peer.number).stream()
+                                        .map(other -> peers.get(other).announcement)
+                                        .toList())));
+    }
+
+    private List<Integer> running() {
+        return peers.stream().filter(peer -> peer.isUp).map(peer -> peer.number).toList();
+    }
+
+    private List<Integer> visibleFrom(int number) {
+        return running().stream()
+                .filter(other -> other != number && inRange.test(number, other))
+                .toList();
+    }
+
+    private void gossip() {
+        if (linkChanges != linkChangesInPresence) {
+            linkChangesInPresence = linkChanges;
+            MeshTopology next = new MeshTopology(running().stream()
+                    .map(peers::get)
+                    .map(peer -> new MeshTopology.Node(
+                            peer.key,
+                            peer.neighbors().stream().map(Neighbor::key).toList(),
+                            SubscriptionSummary.NONE))
+                    .toList());
+            time.after(PRESENCE_US, () -> {
+                presence = next;
+                peers.forEach(peer -> peer.chooser.meshChanged());
+            });
+        }
+        time.after(PRESENCE_US, this::gossip);
+    }
+
+    void run(long ms) {
+        time.runUntil(time.nowUs() + ms * 1_000);
+    }
+
+    /** Runs until nobody has dialed or closed a link for half a minute, and returns the seconds before that. */
+    int settle(int secondsMax) {
+        int quietSince = 0;
+        for (int second = 1; second <= quietSince + 30; second++) {
+            long before = dials + linkChanges;
+            run(1_000);
+            quietSince = dials + linkChanges == before ? quietSince : second;
+            if (quietSince > secondsMax) {
+                throw new AssertionError("the mesh has not settled in " + secondsMax + " s: " + shape());
+            }
+        }
+        return quietSince;
+    }
+
+    long dials() {
+        return dials;
+    }
+
+    MeshShape shape() {
+        return MeshShape.of(running(), peer -> peers.get(peer).links.keySet());
+    }
+
+    /** The mesh in which all peers in range of each other are connected. */
+    MeshShape visibility() {
+        return MeshShape.of(running(), this::visibleFrom);
+    }
+
+    /** @param listener null at the end that accepted the link */
+    private record End(Neighbor remote, MeshLinks.@Nullable DialListener listener) {}
+
+    private final class Peer implements MeshLinks, Clock, Timers, Randomness {
+        private final int number = peers.size();
+        private final PeerKey key;
+        private final Candidate announcement;
+        private final SortedMap<Integer, End> links = new TreeMap<>();
+        private final ConnectionChooser chooser;
+        private Runnable onLinksChanged = () -> {};
+        private boolean isUp = true;
+
+        Peer() {
+            byte[] bytes = new byte[PeerKey.LENGTH];
+            random.nextBytes(bytes);
+            key = PeerKey.of(bytes);
+            announcement = Candidate.onLan(List.of(Integer.toString(number)), key.toString());
+            chooser = new ConnectionChooser(key, this, this, this, this, () -> presence, SETTINGS);
+        }
+
+        @Override
+        public void dial(Candidate candidate, DialListener listener) {
+            dials++;
+            String address = candidate.addresses().getFirst();
+            Peer target = peers.get(Integer.parseInt(address));
+            after(5 + random.nextLong(50), () -> {
+                if (!target.isUp || !inRange.test(number, target.number)) {
+                    Outcome timeout = new Outcome(new ConnectionFailure(Kind.NO_RESPONSE, "timed out"), false, 0);
+                    after(DIAL_TIMEOUT_US / 1_000, () -> listener.ended(timeout));
+                } else if (!listener.identified(target.key, address) || links.containsKey(target.number)) {
+                    listener.ended(new Outcome(null, true, 0));
+                } else if (Math.max(links.size(), target.links.size()) >= SETTINGS.lanLinksMax()) {
+                    listener.ended(new Outcome(new ConnectionFailure(Kind.AT_CAPACITY, "at capacity"), true, 0));
+                } else {
+                    open(target, listener);
+                    target.open(this, null);
+                }
+            });
+        }
+
+        private void open(Peer other, @Nullable DialListener listener) {
+            links.put(other.number, new End(new Neighbor(other.key, LinkProfile.LAN, Neighbor.Kind.CHOSEN), listener));
+            linkChanges++;
+            onLinksChanged.run();
+        }
+
+        @Override
+        public void drop(PeerKey peer, String reason) {
+            close(byKey.get(peer), true);
+        }
+
+        private void close(Peer other, boolean isDeclined) {
+            for (End end : List.of(links.remove(other.number), other.links.remove(number))) {
+                if (end.listener() != null) {
+                    end.listener().ended(new Outcome(null, isDeclined, 0));
+                }
+            }
+            linkChanges++;
+            onLinksChanged.run();
+            other.onLinksChanged.run();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isUp;
+        }
+
+        @Override
+        public List<Neighbor> neighbors() {
+            return links.values().stream().map(End::remote).toList();
+        }
+
+        @Override
+        public boolean hasDiscoveredLinks() {
+            return !links.isEmpty();
+        }
+
+        @Override
+        public void whenChanged(Runnable listener) {
+            onLinksChanged = listener;
+        }
+
+        @Override
+        public void configure(ChooserSettings settings, long syncGroup) {}
+
+        @Override
+        public Timer after(long delayMs, Runnable task) {
+            boolean[] isCancelled = new boolean[1];
+            time.after(delayMs * 1_000, () -> {
+                if (isUp && !isCancelled[0]) {
+                    task.run();
+                }
+            });
+            return () -> isCancelled[0] = true;
+        }
+
+        @Override
+        public long wallMs() {
+            return monotonicMs();
+        }
+
+        @Override
+        public long monotonicMs() {
+            return time.nowUs() / 1_000;
+        }
+
+        @Override
+        public void fill(byte[] bytes) {
+            random.nextBytes(bytes);
+        }
+
+        @Override
+        public long below(long bound) {
+            return random.nextLong(bound);
+        }
+    }
+}
