@@ -1,6 +1,8 @@
 package io.ibid;
 
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.transports.DittoLinkProfile;
+import io.ibid.transports.DittoStreamTransport;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,5 +48,10 @@ public final class DittoBlockingSync {
     /** {@link DittoSync#registerSubscription(String, Map)}. */
     public DittoSyncSubscription registerSubscription(String query, @Nullable Map<String, ?> arguments) {
         return sync.registerSubscription(query, arguments);
+    }
+
+    /** See {@link DittoSync#addTransport}. */
+    public DittoAsyncCancellable addTransport(String name, DittoLinkProfile profile, DittoStreamTransport transport) {
+        return sync.addTransport(name, profile, transport);
     }
 }

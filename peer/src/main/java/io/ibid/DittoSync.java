@@ -1,12 +1,17 @@
 package io.ibid;
 
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.peer.transport.CustomTransport;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.transports.DittoByteStream;
+import io.ibid.transports.DittoLinkProfile;
+import io.ibid.transports.DittoStreamTransport;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +71,29 @@ public final class DittoSync {
         transports.start(server);
         if (auth != null) {
             auth.started();
+        }
+    }
+
+    /**
+     * Adds a transport of the application's own. It is used while sync is active, beside those of the transport configuration, until the
+     * returned handle is cancelled.
+     *
+     * @param name up to 64 letters, digits, dots, hyphens and underscores; logs and system collections show the address {@code stream:NAME}
+     * @throws DittoException {@code transport/identity-required} if the instance has neither a shared key nor a server;
+     *     {@code validation/invalid} if the name is malformed or taken; {@code store/closed}
+     */
+    public DittoAsyncCancellable addTransport(String name, DittoLinkProfile profile, DittoStreamTransport transport)
+            throws DittoException {
+        Objects.requireNonNull(transport, "transport");
+        try {
+            CustomTransport custom = new CustomTransport(name, LinkProfile.valueOf(profile.name()), () -> {
+                DittoByteStream stream = transport.open();
+                return new CustomTransport.Streams(stream.input(), stream.output());
+            });
+            database.sync().addTransport(custom);
+            return () -> database.sync().removeTransport(custom);
+        } catch (IbidException e) {
+            throw DittoException.of(e);
         }
     }
 

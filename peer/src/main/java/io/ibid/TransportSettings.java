@@ -66,7 +66,6 @@ final class TransportSettings {
      */
     @SuppressWarnings("deprecation") // applications still set multicastEnabled
     static void warnOfInert(DittoTransportConfig config, @Nullable String server) {
-        warn(config.getGlobal().getRoutingHint() != 0, "global.routingHint");
         // These are on by default, so they are mentioned only when the peer has no other way to meet others.
         if (server == null && lanMode(config) != LanMode.MDNS && hasNoAddress(config)) {
             DittoPeerToPeer peerToPeer = config.getPeerToPeer();

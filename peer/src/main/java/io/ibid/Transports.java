@@ -64,6 +64,7 @@ final class Transports {
     void configured() {
         DittoTransportConfig now = config.get();
         database.sync().setRetryIntervalMs(TransportSettings.retryIntervalMs(now));
+        database.sync().setRoutingHint(now.getGlobal().getRoutingHint());
         boolean hasServer = !now.getConnect().getWebsocketUrls().isEmpty();
         if (hasServer
                 || !now.getConnect().getTcpServers().isEmpty()
@@ -128,7 +129,7 @@ final class Transports {
         stopServing();
     }
 
-    /** Whoever listens for WebSockets lets in who logs in as in development; there is nothing else to show yet. */
+    /** At a WebSocket URL this peer shows its shared key or certificate, or else logs in as in development. */
     private List<String> dialled(DittoTransportConfig now, @Nullable String server) {
         List<String> dialled = new ArrayList<>(now.getConnect().getTcpServers());
         if (server != null) {

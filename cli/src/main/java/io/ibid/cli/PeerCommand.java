@@ -91,11 +91,14 @@ final class PeerCommand implements Callable<Integer> {
     }
 
     /** Refuses at the start an address that this peer would never be allowed to dial. */
-    private static void requireAllowed(String address, boolean canAuthenticate) {
+    private static void requireAllowed(String address, boolean hasSharedKey, int urls) {
         try {
             if (ServerAddress.isUrl(address)) {
-                ServerAddress.parse(address).requireSafe();
-            } else if (!canAuthenticate) {
+                // A small peer needs no wss, because peers with a credential use TLS inside the WebSocket.
+                if (!address.startsWith("ws://") || (!hasSharedKey && urls == 1)) {
+                    ServerAddress.parse(address).requireSafe();
+                }
+            } else if (!hasSharedKey && urls == 0) {
                 PeerAddress.parse(address).resolveLoopback();
             }
         } catch (UnknownHostException notYet) {
@@ -122,7 +125,7 @@ final class PeerCommand implements Callable<Integer> {
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
         boolean canAuthenticate = database.sharedKey() != null || !servers.isEmpty();
-        connect.forEach(address -> requireAllowed(address, canAuthenticate));
+        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null, servers.size()));
         Consumer<SyncControl> login = logins.forServers(servers);
         Consumer<SyncControl> discovery =
                 lan.check(canAuthenticate, spec.commandLine().getErr());

@@ -23,7 +23,10 @@ public final class DittoGlobalConfig {
         syncGroup = group;
     }
 
-    /** Related peers of one server give the same number; 0, the default, is none. */
+    /**
+     * A number that logins and WebSockets send in the header {@code X-DITTO-ROUTING-HINT}, so that a load balancer can lead related peers
+     * to one server. 0, the default, sends none.
+     */
     public long getRoutingHint() {
         return routingHint;
     }

@@ -11,18 +11,25 @@ public final class HelidonHttpListener implements HttpListener {
 
     @Override
     public HttpServer start(OpenDatabase database, HttpOptions options) {
-        HttpOptions.TlsFiles tls = options.tls();
         return Server.start(
                 database,
                 new ServerOptions(options.host(), options.port())
-                        .tls(
-                                tls == null
-                                        ? new TlsChoice.LoopbackOnly()
-                                        : new TlsChoice.FromFiles(tls.certificate(), tls.key()))
+                        .tls(tls(database, options))
                         .staticContent(options.staticContent())
                         .servesConsole(false)
                         .operatorKey(options.apiKey())
                         .acceptsDevices(options.takesPeers())
                         .developmentToken(options.developmentToken()));
+    }
+
+    /** Peers with a credential use TLS inside their WebSocket, so their port needs no certificate to be reachable from other machines. */
+    private static TlsChoice tls(OpenDatabase database, HttpOptions options) {
+        HttpOptions.TlsFiles files = options.tls();
+        if (files != null) {
+            return new TlsChoice.FromFiles(files.certificate(), files.key());
+        }
+        return options.takesPeers() && database.sync().mayLeaveMachine()
+                ? new TlsChoice.BehindProxy()
+                : new TlsChoice.LoopbackOnly();
     }
 }

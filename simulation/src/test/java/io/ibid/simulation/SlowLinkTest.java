@@ -123,6 +123,23 @@ class SlowLinkTest extends SessionScene {
     }
 
     @Test
+    void a_half_open_link_takes_one_window_of_bulk_data_and_is_then_closed_at_both_ends() {
+        connect(LinkProfile.LAN, SLOW_BYTES_PER_SECOND, 50);
+        AttachmentLab.Watched fetch = fetch(300_000);
+        lab.run(5_000);
+        route.setUp(false);
+        long before = route.bytes();
+        lab.run(13_000);
+        assertThat(route.bytes() - before).isLessThan(8_000);
+        assertThat(List.of(server, device))
+                .flatMap(peer -> Lab.process(peer).database().sync().describe())
+                .allMatch(line -> line.startsWith("no session"));
+        route.setUp(true);
+        lab.run(25_000);
+        assertThat(fetch.completed).isNotNull();
+    }
+
+    @Test
     void the_bluetooth_profile_has_small_frames_and_survives_a_long_stall() {
         connect(LinkProfile.BLUETOOTH_LE, SLOW_BYTES_PER_SECOND, 50);
         lab.sent.clear();

@@ -128,6 +128,27 @@ class ExamplesTest {
     }
 
     @Test
+    void the_logbook_crosses_named_pipes_and_catches_up_after_a_kill() throws Exception {
+        Process pipes = new ProcessBuilder(Programs.require("mkfifo").toString(), "left", "right")
+                .directory(folder.toFile())
+                .start();
+        assertThat(pipes.waitFor()).isZero();
+        Files.writeString(folder.resolve("logbook.key"), SharedKey.generatePem());
+        List<String> commands = Files.readAllLines(EXAMPLES.resolve("serial/README.md")).stream()
+                .filter(line -> line.startsWith("./ibid example serial ") && !line.contains("/dev/"))
+                .toList();
+        Example bridge = start(commands.get(0));
+        Example engine = start(commands.get(1));
+        bridge.type("full ahead");
+        engine.says("* full ahead");
+        engine.close();
+        bridge.type("stop");
+        start(commands.get(1)).says("* stop");
+        bridge.endInput();
+        assertThat(bridge.ended()).isZero();
+    }
+
+    @Test
     void a_terminal_keeps_the_line_that_is_typed_while_tasks_arrive_above_it() throws Exception {
         Programs.require("tmux");
         try (Tmux tmux = new Tmux(folder)) {

@@ -2,7 +2,7 @@ package io.ibid.core.threshold;
 
 /** Thresholds of sockets, TLS and logins. */
 public enum TransportThreshold implements Threshold {
-    /** Time for a TCP connection to be established, or for a WebSocket upgrade. */
+    /** Time for a TCP connection to be established, for a WebSocket upgrade, or for a peer to respond on an application's stream. */
     CONNECT_TIMEOUT_MS(Range.limit(10_000)),
     /** Time for a whole TLS handshake between peers. */
     TLS_HANDSHAKE_MS(Range.limit(10_000)),
@@ -40,6 +40,8 @@ public enum TransportThreshold implements Threshold {
     LINK_POOLED_WRITE_MIN_BYTES(Range.tunable(16 << 10, 8, 128)),
     /** Size of a pooled buffer; a longer write allocates its own. */
     LINK_POOLED_WRITE_MAX_BYTES(Range.tunable(160 << 10, 128, 2_048)),
+    /** Packets that wait in one direction of an application's byte stream; then their producer waits. */
+    STREAM_QUEUE_PACKETS(Range.tunable(16, 2, 4)),
     /** Time for a closing link to send what is queued. */
     LINK_FLUSH_MS(Range.limit(2_000)),
     /** Time for the remote peer to close its direction of a flushed link. */

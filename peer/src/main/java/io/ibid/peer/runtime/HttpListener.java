@@ -26,8 +26,9 @@ public interface HttpListener {
     static HttpListener find() {
         return ServiceLoader.load(HttpListener.class, HttpListener.class.getClassLoader())
                 .findFirst()
-                .orElseThrow(() -> new IbidException(
-                        ErrorCode.SDK_UNSUPPORTED,
-                        "cannot listen for HTTP: the module ibid-server is not on the class path"));
+                .orElseThrow(
+                        () -> new IbidException(
+                                ErrorCode.SDK_UNSUPPORTED,
+                                "cannot listen for HTTP: the module ibid-server is not on the class path; add it, or listen for peers with listen.tcp"));
     }
 }

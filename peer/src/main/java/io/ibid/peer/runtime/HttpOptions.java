@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where and for whom a database is served over HTTP.
  *
- * @param host an address of this machine; only loopback without {@code tls}
+ * @param host an address of this machine; only loopback without {@code tls}, unless it takes peers and they must authenticate
  * @param port 0 for any free one
  * @param apiKey what clients must show; null: the one that was generated at the first start, whose hash lies beside the data
  * @param takesPeers whether other peers may sync over WebSocket

@@ -1,6 +1,5 @@
 package io.ibid.peer.transport;
 
-import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,8 @@ record Identity(Mode mode, @Nullable PeerCredential credential, boolean isValid)
         CERTIFIED
     }
 
-    boolean allowsPlainTcp(InetAddress remote) {
-        return mode != Mode.CERTIFIED && remote.isLoopbackAddress();
+    boolean allowsPlainTcp(boolean isLoopback) {
+        return mode != Mode.CERTIFIED && isLoopback;
     }
 
     /** Why this peer cannot authenticate by certificate; null if it can. */

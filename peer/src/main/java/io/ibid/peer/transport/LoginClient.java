@@ -12,7 +12,6 @@ import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +35,12 @@ final class LoginClient {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
 
-    private final Supplier<HttpClient> client;
+    private final WebClient client;
     private final String databaseId;
     private final KeyPair device;
     private final String peerKey;
 
-    LoginClient(Supplier<HttpClient> client, String databaseId, KeyPair device, String peerKey) {
+    LoginClient(WebClient client, String databaseId, KeyPair device, String peerKey) {
         this.client = client;
         this.databaseId = databaseId;
         this.device = device;
@@ -53,7 +51,7 @@ final class LoginClient {
     Login login(ServerAddress server, String provider, String token) throws IOException {
         server.requireSafe();
         String challenge =
-                text(send(HttpRequest.newBuilder(server.http("/auth/cert")).build()), "challenge");
+                text(send(client.newRequest(server.http("/auth/cert")).build()), "challenge");
         Value.Struct request = Value.Struct.builder(6)
                 .put("databaseID", Value.of(databaseId))
                 .put("provider", Value.of(provider))
@@ -62,7 +60,7 @@ final class LoginClient {
                 .put("signature", Value.of(sign(challenge)))
                 .put("peerKey", Value.of(peerKey))
                 .build();
-        Value.Struct response = send(HttpRequest.newBuilder(server.http("/auth/login"))
+        Value.Struct response = send(client.newRequest(server.http("/auth/login"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(Json.write(request)))
                 .build());
@@ -119,7 +117,7 @@ final class LoginClient {
 
     /** Bounds the time and the size of the whole response. {@link HttpRequest#timeout} would cover its header only. */
     private HttpResponse<Void> exchange(HttpRequest request, ByteArrayOutputStream body) throws IOException {
-        CompletableFuture<HttpResponse<Void>> exchange = client.get()
+        CompletableFuture<HttpResponse<Void>> exchange = client.http()
                 .sendAsync(
                         request,
                         HttpResponse.BodyHandlers.ofByteArrayConsumer(

@@ -7,7 +7,6 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -230,17 +229,29 @@ public final class Logins {
         });
     }
 
+    /** Whether the application logs in at this URL itself, or a login there has brought a certificate. Small peers issue none. */
+    boolean isKnownServer(ServerAddress url) {
+        Login last = logins.get(url.toString());
+        return (last != null && last.peerCredential() != null)
+                || locked(() -> ownAccounts().stream()
+                        .anyMatch(account -> account.server.equals(url) && account.secret == null));
+    }
+
+    boolean hasServerBesides(ServerAddress url) {
+        return locked(() -> ownAccounts().stream().anyMatch(account -> !account.server.equals(url)));
+    }
+
     private List<Account> ownAccounts() {
         return accounts.values().stream().filter(account -> !account.isGuest).toList();
     }
 
-    /** Waits for a while if a connection with the address depends on a login that has neither succeeded nor failed yet. */
-    void awaitFirstLogin(InetAddress remote) throws IOException {
+    /** Waits for a while if a connection depends on a login that has neither succeeded nor failed yet. */
+    void awaitFirstLogin(boolean isLoopback) throws IOException {
         long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
         lock.lock();
         try {
             while (!closed
-                    && !identity().allowsPlainTcp(remote)
+                    && !identity().allowsPlainTcp(isLoopback)
                     && ownAccounts().stream()
                             .allMatch(account -> account.failure == null && current(account.server) == null)
                     && !LOGIN_WAIT_MS.observe(leftNs <= 0)) {

@@ -3,8 +3,11 @@ package io.ibid.peer.transport;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import java.io.Closeable;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -19,12 +22,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Names the cause of a network failure. The JDK often wraps it in an exception without a message. One cause always gets the same text,
  * because a failure is logged again when its text changes.
  */
 final class NetworkErrors {
+    private static final Logger log = Logs.of(NetworkErrors.class);
+
     /** Whether a close arrives as the end of the stream or as a reset is a matter of timing, so both get this text. */
     static final String CLOSED_BY_REMOTE = "closed by the remote peer";
 
@@ -92,6 +98,14 @@ final class NetworkErrors {
                 .map(location ->
                         " and a redirect to " + location + "; redirects are not followed, so configure that server")
                 .orElse(null);
+    }
+
+    static void closeOrWarn(Closeable connection) {
+        try {
+            connection.close();
+        } catch (IOException | RuntimeException failed) {
+            log.warn("cannot close the connection {}: {}", connection, describe(failed));
+        }
     }
 
     static @Nullable Throwable find(Throwable failure, Class<? extends Throwable> type) {

@@ -10,13 +10,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server by its URL: {@code https://host[:port]}, {@code wss://…}, and without TLS {@code http://…} and {@code ws://…}. Sync is served
+ * A server, or a small peer that listens for WebSockets, by its URL: {@code https://host[:port]}, {@code wss://…}, and without TLS {@code http://…} and {@code ws://…}. Sync is served
  * at {@code /_ditto}, which is appended unless the path ends in it.
  *
  * @param uri with the scheme ws or wss and the whole path
  */
 public record ServerAddress(URI uri) {
     private static final String SYNC_PATH = "/_ditto";
+
+    /** Under the sync path of a small peer, the WebSocket in which peers authenticate each other by TLS. */
+    public static final String PEER_PATH = "/peer";
 
     /** Whether a text is meant for this class: it names a scheme. */
     public static boolean isUrl(String text) {
@@ -71,11 +74,20 @@ public record ServerAddress(URI uri) {
      * @throws IbidException {@code transport/tls-required} for a server on another machine that is not reached by TLS
      */
     public void requireSafe() throws UnknownHostException {
-        if (!isSecure() && !InetAddress.getByName(uri.getHost()).isLoopbackAddress()) {
+        if (!isSecure() && !isLoopback()) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_TLS_REQUIRED,
                     "a server on another machine requires https or wss, but the URL is " + this);
         }
+    }
+
+    /** Blocks while the name is resolved. */
+    boolean isLoopback() throws UnknownHostException {
+        return InetAddress.getByName(uri.getHost()).isLoopbackAddress();
+    }
+
+    URI peerUri() {
+        return URI.create(uri + PEER_PATH);
     }
 
     /** Where the server answers what is asked under its sync path. */

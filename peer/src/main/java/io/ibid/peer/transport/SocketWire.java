@@ -4,8 +4,8 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BY
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.LinkProfile;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Queue;
@@ -22,22 +22,22 @@ final class SocketWire implements Wire {
     /** The plain socket, or the TLS socket on top of it. */
     private final Socket socket;
 
-    private final String remoteAddress;
-
     private final Proof proof;
-    private final boolean isConfigured;
+    private final Path path;
     private final FrameStream frames;
 
-    /** @param isConfigured whether this side dialled a configured address; only there a claim to be a server is believed */
-    SocketWire(Socket plain, Socket socket, Proof proof, boolean isConfigured) throws IOException {
-        socket.setTcpNoDelay(true);
-        InetSocketAddress remote = (InetSocketAddress) socket.getRemoteSocketAddress();
+    /**
+     * What lies below the socket.
+     *
+     * @param isConfigured whether this side dialled a configured address; only there a claim to be a server is believed
+     */
+    record Path(String remoteAddress, String transport, LinkProfile profile, boolean isConfigured) {}
+
+    SocketWire(Socket plain, Socket socket, Proof proof, Path path) throws IOException {
         this.plain = plain;
         this.socket = socket;
-        this.remoteAddress = PeerAddress.of(remote).toString();
-
         this.proof = proof;
-        this.isConfigured = isConfigured;
+        this.path = path;
         this.frames = new FrameStream(socket.getInputStream());
     }
 
@@ -104,12 +104,21 @@ final class SocketWire implements Wire {
 
     @Override
     public String remoteAddress() {
-        return remoteAddress;
+        return path.remoteAddress();
     }
 
     @Override
     public String transport() {
-        return proof instanceof Proof.None ? "tcp" : "tls";
+        return path.transport();
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return path.profile();
+    }
+
+    Proof proof() {
+        return proof;
     }
 
     @Override
@@ -119,6 +128,6 @@ final class SocketWire implements Wire {
 
     @Override
     public Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-        return proof.authenticate(peerKey, claimsServer && isConfigured, credential);
+        return proof.authenticate(peerKey, claimsServer && path.isConfigured(), credential);
     }
 }

@@ -6,7 +6,7 @@ import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.security.GeneralSecurityException;
@@ -79,7 +79,7 @@ final class Tls {
             // A group with a shared key stays closed to peers that know only the development token.
             this.credential =
                     group != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
-            InetSocketAddress remote = (InetSocketAddress) plain.getRemoteSocketAddress();
+            InetAddress remote = plain.getInetAddress();
             try {
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(
@@ -87,7 +87,7 @@ final class Tls {
                         new TrustManager[] {new PeerTrust(this::verify)},
                         null);
                 this.socket = (SSLSocket) context.getSocketFactory()
-                        .createSocket(plain, remote.getAddress().getHostAddress(), remote.getPort(), true);
+                        .createSocket(plain, remote == null ? null : remote.getHostAddress(), plain.getPort(), true);
             } catch (GeneralSecurityException e) {
                 throw new IOException("cannot set up TLS: " + e.getMessage(), e);
             }
@@ -165,13 +165,13 @@ final class Tls {
                     .thenAccept(late -> {
                         if (late) {
                             TLS_HANDSHAKE_MS.expired();
-                            Transport.closeOrWarn(plain);
+                            NetworkErrors.closeOrWarn(plain);
                         }
                     });
             try {
                 socket.startHandshake();
             } catch (IOException failed) {
-                log.debug("TLS handshake with {} failed: {}", plain.getRemoteSocketAddress(), failed.toString());
+                log.debug("TLS handshake with {} failed: {}", plain, failed.toString());
                 throw isLate.getNow(false)
                         ? new ConnectionException(
                                 Kind.NO_RESPONSE,

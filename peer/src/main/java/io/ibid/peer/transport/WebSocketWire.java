@@ -1,14 +1,14 @@
 package io.ibid.peer.transport;
 
-import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.LinkProfile;
 import java.io.IOException;
-import java.net.http.HttpClient;
+import java.net.URI;
 import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -57,19 +57,27 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
      *
      * @param refused called when the partner does not accept the credential; must not block
      */
-    static WebSocketWire dial(HttpClient client, ServerAddress address, byte[] credential, Runnable refused)
+    static WebSocketWire dial(WebClient client, ServerAddress address, byte[] credential, Runnable refused)
             throws IOException {
+        return new WebSocketWire(address, credential, refused).connect(client, address.uri());
+    }
 
-        WebSocketWire wire = new WebSocketWire(address, credential, refused);
+    /** As {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server or a peer of an earlier release. */
+    static @Nullable MessagePipe dialPeer(WebClient client, ServerAddress address) throws IOException {
         try {
-            wire.socket = client.newWebSocketBuilder()
-                    .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MS.startTimer()))
-                    .buildAsync(address.uri(), wire)
-                    .join();
+            return new WebSocketWire(address, new byte[0], () -> {}).connect(client, address.peerUri());
+        } catch (WebSocketHandshakeException refused) {
+            return null;
+        }
+    }
+
+    private WebSocketWire connect(WebClient client, URI uri) throws IOException {
+        try {
+            socket = client.newWebSocket().buildAsync(uri, this).join();
         } catch (CompletionException e) {
             throw failure(e);
         }
-        return wire;
+        return this;
     }
 
     private static IOException failure(CompletionException e) {
@@ -212,6 +220,11 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     @Override
     public String transport() {
         return "websocket";
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return LinkProfile.WEBSOCKET;
     }
 
     @Override

@@ -8,6 +8,7 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_WRITE_BATCH_BYTES;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.Threshold;
@@ -166,6 +167,11 @@ final class WireLink implements Link {
     @Override
     public String transport() {
         return wire.transport();
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return wire.profile();
     }
 
     @Override

@@ -71,13 +71,13 @@ final class MockServer implements AutoCloseable {
                 connection.getOutputStream().write(responses.apply(words[1]).getBytes(ISO_8859_1));
             }
         } catch (IOException clientLeft) {
-            Transport.closeOrWarn(connection);
+            NetworkErrors.closeOrWarn(connection);
         }
     }
 
     @Override
     public void close() throws IOException {
         port.close();
-        connections.forEach(Transport::closeOrWarn);
+        connections.forEach(NetworkErrors::closeOrWarn);
     }
 }

@@ -21,6 +21,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ThresholdCoverage;
@@ -34,6 +35,8 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -145,6 +148,7 @@ class TransportThresholdTest {
         framesAndQueuesAreBounded();
         aLinkClosesAlthoughTheRemotePeerDoesNot();
         handshakesAreBounded();
+        aStreamMakesItsWriterWait();
         loginsAreBounded();
         renewalsBackOffUpToABound();
         aCertificateMayBeALittleAhead();
@@ -182,6 +186,39 @@ class TransportThresholdTest {
             assertThat(network.far.reasons.take()).isEqualTo(NetworkErrors.CLOSED_BY_REMOTE);
             assertThat(network.near.reasons.take()).isEqualTo("done");
         }
+    }
+
+    private void aStreamMakesItsWriterWait() throws Exception {
+        Pipe rightward = Pipe.open();
+        Pipe leftward = Pipe.open();
+        StreamLine left = line(leftward, rightward);
+        StreamLine right = line(rightward, leftward);
+        try (Tuning.Scope scope = production
+                        .with(TransportThreshold.STREAM_QUEUE_PACKETS, 2)
+                        .install();
+                ExecutorService writer = Executors.newSingleThreadExecutor()) {
+            byte[] message = frame(100_000, new Random(1));
+            var written = writer.submit(() -> {
+                MessagePipe pipe = left.connect();
+                long bytes = pipe.write(List.of(message));
+                pipe.finish();
+                return bytes;
+            });
+            assertThat(new PipeSocket(right.connect()).getInputStream().readAllBytes())
+                    .isEqualTo(message);
+            assertThat(written.get()).isEqualTo(message.length);
+        } finally {
+            left.close("done");
+            right.close("done");
+        }
+    }
+
+    private static StreamLine line(Pipe in, Pipe out) {
+        return StreamLine.open(new CustomTransport(
+                "line",
+                LinkProfile.BLUETOOTH_LE,
+                () -> new CustomTransport.Streams(
+                        Channels.newInputStream(in.source()), Channels.newOutputStream(out.sink()))));
     }
 
     private void framesAndQueuesAreBounded() throws Exception {

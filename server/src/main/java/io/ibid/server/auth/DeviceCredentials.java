@@ -78,6 +78,10 @@ public final class DeviceCredentials {
 
     /** Asks the provider, and returns the response to the login. */
     Value.Struct logIn(PeerKey device, String provider, String token, Headers request) throws LoginException {
+        String refusal = database.sync().whyLoginsAreRefused();
+        if (refusal != null) {
+            throw LoginException.rejected(refusal);
+        }
         // Taken first, so that a revocation that is created while the provider decides covers this login.
         long issuedAtMs = clock.millis();
         Identity identity = providers.authenticate(provider, database.databaseId(), token, request);

@@ -13,6 +13,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
@@ -36,6 +37,19 @@ public final class SyncEndpoint {
 
     public void addTo(WsRouting.Builder sockets) {
         sockets.endpoint(PATH, Connection::new).endpoint("/{database}" + PATH, Connection::new);
+        if (!databases.main().open().options().server()) {
+            String path = PATH + ServerAddress.PEER_PATH;
+            sockets.endpoint(path, this::newPeerSocket).endpoint("/{database}" + path, this::newPeerSocket);
+        }
+    }
+
+    /** Other small peers authenticate by TLS inside the WebSocket, so the socket itself verifies no HELLO. */
+    private SyncSocket newPeerSocket() {
+        return new SyncSocket(
+                (device, credential) -> {
+                    throw new IllegalStateException("a WebSocket between peers has no logins");
+                },
+                databases.main().open().sync()::attachPeer);
     }
 
     private SyncSocket socketOf(HostedDatabase database, Headers upgrade) {

@@ -10,6 +10,7 @@ import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -265,6 +266,11 @@ final class SyncSocket implements WsListener, Wire {
     @Override
     public String transport() {
         return "websocket";
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return LinkProfile.WEBSOCKET;
     }
 
     @Override

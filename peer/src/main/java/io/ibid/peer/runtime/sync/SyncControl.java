@@ -16,7 +16,9 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.CustomTransport;
 import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.MessagePipe;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.PeerCredential;
 import io.ibid.peer.transport.ServerAddress;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -125,6 +128,48 @@ public final class SyncControl {
     /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
     public boolean hasCredential() {
         return transport.canAuthenticate();
+    }
+
+    /** Whether this peer has a shared key or a server, and so may connect to peers on other machines. */
+    public boolean mayLeaveMachine() {
+        return transport.mayLeaveMachine();
+    }
+
+    /** Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. */
+    public @Nullable String whyLoginsAreRefused() {
+        return transport.whyLoginsAreRefused();
+    }
+
+    /** Sets the number that later logins and WebSockets send to load balancers in a header; 0 for none. */
+    public void setRoutingHint(long hint) {
+        transport.setRoutingHint(hint);
+    }
+
+    /**
+     * Adds a transport of the application's own, which is dialled while sync is active.
+     *
+     * @throws IbidException {@code transport/identity-required} without a shared key or a server; {@code validation/invalid} if its name is taken
+     */
+    public synchronized void addTransport(CustomTransport custom) {
+        if (phase == Phase.CLOSED) {
+            throw closedError.get();
+        }
+        transport.addCustom(custom);
+        expectRemotePeer(false);
+        redial();
+    }
+
+    /** Ends its session and closes its stream. */
+    public synchronized void removeTransport(CustomTransport custom) {
+        transport.removeCustom(custom);
+        redial();
+    }
+
+    private void redial() {
+        if (phase == Phase.ACTIVE) {
+            configure(configured);
+            onLoop(this::dial);
+        }
     }
 
     /** What the identity service says about a peer that is connected directly, or waits for approval; empty for any other. Any thread. */
@@ -244,7 +289,14 @@ public final class SyncControl {
 
     private void configure(List<String> addresses) {
         configured = addresses;
-        transport.setConfiguredAddresses(addresses);
+        transport.setConfiguredAddresses(addressesToDial());
+    }
+
+    private List<String> addressesToDial() {
+        return phase == Phase.ACTIVE
+                ? Stream.concat(configured.stream(), transport.customAddresses().stream())
+                        .toList()
+                : List.of();
     }
 
     /**
@@ -297,6 +349,11 @@ public final class SyncControl {
         transport.attach(wire, link -> gate.admit(link, database.sync()::accept));
     }
 
+    /** Takes over a WebSocket in which the remote peer authenticates by TLS, as it does over TCP. */
+    public void attachPeer(MessagePipe socket) {
+        transport.attachPeer(socket, link -> gate.admit(link, database.sync()::accept));
+    }
+
     private void open(String address) {
         listeners.put(address, listen(PeerAddress.parse(address)));
     }
@@ -315,13 +372,14 @@ public final class SyncControl {
 
     /** Loop, while the caller holds the lock and waits. */
     private void dial() {
+        List<String> addresses = addressesToDial();
         for (String address : List.copyOf(dialled)) {
-            if (!configured.contains(address)) {
+            if (!addresses.contains(address)) {
                 dialled.remove(address);
                 database.sync().disconnect(address);
             }
         }
-        for (String address : configured) {
+        for (String address : addresses) {
             if (dialled.add(address)) {
                 if (ServerAddress.isUrl(address)) {
                     database.sync().deliveries().expectServer();

@@ -1,0 +1,113 @@
+package io.ibid.peer.transport;
+
+import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Logs;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+
+/** Authenticates the connections that other peers have dialled, and starts their links. Thread-safe. */
+final class IncomingConnections {
+    private static final Logger log = Logs.of(IncomingConnections.class);
+
+    @FunctionalInterface
+    private interface Handshake {
+        SocketWire run() throws IOException;
+    }
+
+    /**
+     * @param listener what has accepted it, for the log
+     * @param address the remote host and port
+     */
+    private record Incoming(
+            String listener, String address, Closeable connection, Handshake handshake, Transport.Acceptor acceptor) {
+        String host() {
+            return address.substring(0, address.lastIndexOf(':'))
+                    .replace("[", "")
+                    .replace("]", "");
+        }
+    }
+
+    private final PeerAuthenticator authenticator;
+    private final OpenLinks links;
+    private final Rejections rejections;
+    private final Semaphore handshakes = new Semaphore(PENDING_HANDSHAKES.intValue());
+    private volatile BiConsumer<String, ConnectionFailure> rejectionListener = (address, failure) -> {};
+
+    IncomingConnections(PeerAuthenticator authenticator, OpenLinks links, Rejections rejections) {
+        this.authenticator = authenticator;
+        this.links = links;
+        this.rejections = rejections;
+    }
+
+    void whenHandshakeFails(BiConsumer<String, ConnectionFailure> listener) {
+        rejectionListener = listener;
+    }
+
+    void accept(PeerAddress port, Socket socket, Transport.Acceptor acceptor) {
+        Incoming incoming = new Incoming(
+                port.toString(),
+                PeerAddress.of((InetSocketAddress) socket.getRemoteSocketAddress())
+                        .toString(),
+                socket,
+                () -> authenticator.authenticate(socket, false, false),
+                acceptor);
+        if (authenticator.usesTls(socket.getInetAddress().isLoopbackAddress())) {
+            startInBackground(incoming);
+        } else {
+            start(incoming);
+        }
+    }
+
+    void accept(MessagePipe pipe, Transport.Acceptor acceptor) {
+        startInBackground(new Incoming(
+                pipe.transport(),
+                pipe.remoteAddress(),
+                pipe::close,
+                () -> authenticator.authenticate(pipe, false),
+                acceptor));
+    }
+
+    /** A TLS handshake runs on a thread of its own, since the caller must accept or read further. */
+    private void startInBackground(Incoming incoming) {
+        if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {
+            warn(incoming, PENDING_HANDSHAKES.value() + " other TLS handshakes are pending");
+            NetworkErrors.closeOrWarn(incoming.connection());
+            return;
+        }
+        Thread.ofVirtual().name("ibid-accept-" + incoming.listener()).start(() -> {
+            try {
+                if (start(incoming)) {
+                    rejections.reset(incoming.host());
+                }
+            } finally {
+                handshakes.release();
+            }
+        });
+    }
+
+    private boolean start(Incoming incoming) {
+        try {
+            SocketWire wire = incoming.handshake().run();
+            links.start(wire, false, authenticator.validityOf(wire), incoming.acceptor()::accepted);
+            return true;
+        } catch (IOException failed) {
+            ConnectionFailure failure = NetworkErrors.classify(failed);
+            links.onLoop(() -> rejectionListener.accept(incoming.address(), failure));
+            warn(incoming, failure.text());
+            return false;
+        }
+    }
+
+    private void warn(Incoming incoming, String cause) {
+        if (rejections.isNew(incoming.host(), cause)) {
+            log.warn("{}: rejected a connection from {}: {}", incoming.listener(), incoming.host(), cause);
+        }
+    }
+}
