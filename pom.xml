@@ -74,6 +74,7 @@
     <slf4j>2.0.17</slf4j>
     <spotbugs>4.9.8</spotbugs>
     <sqlite>3.51.1.0</sqlite>
+    <typescript>5.9.3</typescript>
 
     <!-- Checked and fast builds keep their classes apart: javac is incremental, and classes that a fast build has
          compiled would never be seen by Error Prone again. -->
@@ -149,6 +150,7 @@
         <!-- The tests use only the script axe.min.js in this jar. -->
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>typescript</artifactId><version>${typescript}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit}</version></dependency>
     </dependencies>
   </dependencyManagement>

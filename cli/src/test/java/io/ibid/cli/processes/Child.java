@@ -40,7 +40,7 @@ public final class Child implements AutoCloseable {
     private final String peerAddress;
 
     /** How a process ended, and what it said. */
-    record Ended(int code, String out, String err) {}
+    public record Ended(int code, String out, String err) {}
 
     private Child(String name, Process process, Path log, String url, String peerAddress) {
         this.name = name;
@@ -121,7 +121,7 @@ public final class Child implements AutoCloseable {
     }
 
     /** Runs a command to its end, which comes within a minute. */
-    static Ended run(Path folder, String... arguments) throws IOException, InterruptedException {
+    public static Ended run(Path folder, String... arguments) throws IOException, InterruptedException {
         return run(folder, Duration.ofMinutes(1), arguments);
     }
 

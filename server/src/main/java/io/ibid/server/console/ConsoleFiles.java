@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsoleFiles implements Filter {
     private static final Pattern FILE =
-            Pattern.compile("(?:/(?<database>[\\w-]+))??/console/(?<name>\\w[\\w./-]*\\.(?<extension>\\w+))");
+            Pattern.compile("(?:/(?<database>[\\w-]+))?/console/(?<name>\\w[\\w./-]*\\.(?<extension>\\w+))");
 
     private static final Pattern PAGE = Pattern.compile("/|/(?<database>[\\w-]+)/?");
 

@@ -55,7 +55,7 @@ async function overNetwork(step, signal) {
 
 async function errorOf(response) {
   const isJson = response.headers.get('Content-Type')?.includes('json');
-  if (!isJson && response.status >= 502) return disconnected(); // a proxy has answered for the server
+  if (!isJson && [502, 503].includes(response.status)) return disconnected(); // a proxy cannot reach the server
   isConnected.set(true);
   const body = isJson ? parse(await overNetwork(response.text())) : {};
   const description = body.error?.description ?? body.message ?? `The server responded with status ${response.status}.`;

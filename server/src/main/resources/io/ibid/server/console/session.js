@@ -71,8 +71,11 @@ function takeKeyFromAddress() {
 export async function restoreSession() {
   takeKeyFromAddress();
   const storage = [sessionStorage, localStorage].find((each) => each.getItem(storageName(location)) !== null);
-  session.set({ phase: storage ? 'checking' : 'signedOut' });
-  if (!storage) return;
+  if (!storage) {
+    session.set({ phase: 'signedOut' });
+    return;
+  }
+  if (session.get().phase !== 'unavailable') session.set({ phase: 'checking' });
   try {
     await signIn(storage.getItem(storageName(location)), storage);
   } catch (error) {

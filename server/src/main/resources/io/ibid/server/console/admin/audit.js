@@ -13,6 +13,8 @@ const TONES = { ok: 'success', failed: 'danger', refused: 'warning' };
 
 const Outcome = ({ entry }) => html`<${Badge} tone=${TONES[entry.outcome]} dot>${entry.outcome}<//>`;
 
+const summaryOf = (details) => details.error ?? details.statement ?? details.name ?? details.filter ?? details.id ?? Object.values(details).join(' ');
+
 /** The page that ends before the entry with this id, the newest first. It asks for one more entry, to learn whether an older page exists. */
 async function loadPage(before, signal) {
   const query = new URLSearchParams({ limit: PAGE_SIZE + 1, ...(before && { before }) });
@@ -35,14 +37,13 @@ export function Audit({ params: { before } }) {
   const [opened, setOpened] = useState(null);
   const loaded = useLoad((signal) => loadPage(before, signal), [before], { everyMs: before ? undefined : REFRESH_MS });
   const page = { ...loaded, data: loaded.data?.slice(0, PAGE_SIZE) };
-  const summary = ({ details }) => html`<div class="truncate">${Object.values(details).filter((value) => typeof value === 'string').join(' · ')}</div>`;
   const columns = [
     { title: 'Time', class: 'muted nowrap', cell: ({ time }) => formatTime(time) },
     { title: 'Outcome', cell: (entry) => html`<${Outcome} entry=${entry} />` },
     { title: 'Action', class: 'mono nowrap', cell: ({ action }) => html`<div class="truncate">${action}</div>` },
     { title: 'Actor', class: 'nowrap', cell: ({ actor }) => html`<div class="truncate">${actor}</div>` },
     { title: 'Database', class: 'nowrap', cell: ({ database }) => database },
-    { title: 'Details', class: 'muted admin-rest', cell: summary },
+    { title: 'Details', class: 'muted admin-rest', cell: ({ details }) => html`<div class="truncate">${summaryOf(details)}</div>` },
     {
       title: 'Actions',
       class: 'actions',

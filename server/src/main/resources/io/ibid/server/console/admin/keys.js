@@ -24,8 +24,14 @@ const LIFETIMES = [
 ];
 
 const EXAMPLE_PERMISSIONS = `{
-  "read": {"everything": false, "queriesByCollection": {"orders": ["true"]}},
-  "write": {"everything": false, "queriesByCollection": {}}
+  "read": {
+    "everything": false,
+    "queriesByCollection": {"orders": ["true"]}
+  },
+  "write": {
+    "everything": false,
+    "queriesByCollection": {}
+  }
 }`;
 
 function NewKey({ onCreated, onClose }) {
@@ -45,7 +51,7 @@ function NewKey({ onCreated, onClose }) {
       <${Select} label="Expires" options=${LIFETIMES} value=${expires} onChange=${setExpires} />
       <${Checkbox} label="Restrict it to some documents" value=${isRestricted} onChange=${setRestricted} />
       ${isRestricted &&
-      html`<${TextField} label="Permissions" hint="A restricted key administers nothing, so admin becomes write." mono rows="6" value=${permissions} onChange=${setPermissions} />`}
+      html`<${TextField} label="Permissions" hint="A restricted key administers nothing, so admin becomes write." mono rows="10" value=${permissions} onChange=${setPermissions} />`}
     <//>
   `;
 }

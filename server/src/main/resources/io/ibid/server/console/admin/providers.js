@@ -31,7 +31,7 @@ function ProviderList({ providers }) {
   }
   return providers.map(
     (provider) => html`
-      <${Card} key=${provider.name} title=${provider.name} actions=${html`<${Badge}>${TYPES[provider.type]}<//>`}><${Details} provider=${provider} /><//>
+      <${Card} key=${provider.name} title=${provider.type === 'development' ? 'Development logins' : provider.name} actions=${html`<${Badge}>${TYPES[provider.type]}<//>`}><${Details} provider=${provider} /><//>
     `,
   );
 }

@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { isConnected, request } from '../api.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
@@ -49,7 +49,11 @@ function TopBar({ view }) {
 
 /** Probes the server for as long as it is shown. The first response hides it, and makes the views load again. */
 function DisconnectedBanner() {
-  useLoad((signal) => request('health', { signal }), [], { everyMs: RECONNECT_MS });
+  const [attempt, setAttempt] = useState(0);
+  useEffect(() => {
+    const timer = setTimeout(() => request('health').catch(() => setAttempt(attempt + 1)), RECONNECT_MS);
+    return () => clearTimeout(timer);
+  }, [attempt]);
   return html`<div class="banner" role="alert"><${Icon} name="offline" />The server cannot be reached, so what you see may be out of date. Reconnecting…</div>`;
 }
 

@@ -4,7 +4,7 @@
  * @typedef {object} Target
  * @property {string} url of the database, without a slash at the end
  * @property {string} database
- * @property {string} provider the name of the login provider
+ * @property {string|null} provider the name of the login provider; null for a development login
  * @property {boolean} needsToken false if any token is accepted
  */
 
@@ -13,7 +13,9 @@ const shellWord = (text) => (/^[\w:/.-]+$/.test(text) ? text : `'${text.replaceA
 
 /** @param {Target} target */
 export function javaProgram({ url, database, provider, needsToken }) {
+  const token = needsToken ? 'System.getenv("TOKEN")' : '"any token"';
   return `import io.ibid.Ditto;
+import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import java.util.Map;
@@ -27,7 +29,7 @@ public class Hello {
         try (Ditto ditto = DittoFactory.create(config)) {
             // Called whenever the app needs a login.
             ditto.getAuth().setExpirationHandler((it, timeLeft) -> it.getAuth()
-                    .login(${needsToken ? 'System.getenv("TOKEN")' : '"any token"'}, ${javaString(provider)})
+                    .login(${token}, DittoAuthenticationProvider.${provider === null ? 'development()' : `custom(${javaString(provider)})`})
                     .thenRun(() -> {}));
             ditto.sync.registerSubscription("SELECT * FROM notes");
             ditto.sync.start();
@@ -56,7 +58,7 @@ export function mavenDependency(version) {
 
 /** @param {Target} target */
 export function peerCommand({ url, database, provider, needsToken }) {
-  const login = provider === 'development' ? '--dev-token "$TOKEN"' : `--login ${shellWord(provider)}:"$TOKEN"`;
+  const login = provider === null ? '--dev-token "$TOKEN"' : `--login ${shellWord(provider)}:"$TOKEN"`;
   const lines = [`ibid peer --data ditto-peer --database ${database}`, `--connect ${shellWord(url)}`, needsToken && login, '--subscribe "SELECT * FROM notes"'];
   return lines.filter(Boolean).join(' \\\n  ');
 }

@@ -26,7 +26,7 @@ function Step({ title, children }) {
 }
 
 function LoginHints({ target }) {
-  const token = target.provider === 'development' ? "the server's development token (--dev-token)" : `a token that the provider ${target.provider} accepts`;
+  const token = target.provider === null ? "the server's development token (--dev-token)" : `a token that the provider ${target.provider} accepts`;
   return html`
     ${target.needsToken && html`<p class="muted">First set the environment variable <code>TOKEN</code> to ${token}.</p>`}
     ${location.protocol === 'https:' &&
@@ -95,7 +95,7 @@ function Guide({ providers, params }) {
   const target = {
     url: location.origin + location.pathname.slice(0, -1),
     database: identity().database,
-    provider: provider.name,
+    provider: provider.type === 'development' ? null : provider.name,
     needsToken: provider.type !== 'development' || provider.requiresToken,
   };
   const logsIn = client.steps !== HttpSteps;
@@ -104,7 +104,7 @@ function Guide({ providers, params }) {
     ${logsIn && providers.length === 0 &&
     html`<${Notice} tone="warning" title="No device can log in yet">Restart the server with --dev-token TOKEN, or with a login provider.<//>`}
     ${logsIn && providers.length > 1 &&
-    html`<${Select} class="start-provider" label="Login provider" options=${providers.map(({ name }) => name)} value=${provider.name} onChange=${(name) => setParams({ provider: name })} />`}
+    html`<${Select} class="start-provider" label="Login provider" options=${providers.map(({ name, type }) => ({ value: name, label: type === 'development' ? type : name }))} value=${provider.name} onChange=${(name) => setParams({ provider: name })} />`}
     <ol class="start-steps"><${client.steps} target=${target} /></ol>
   `;
 }

@@ -1,0 +1,113 @@
+package io.ibid.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.cli.Launched;
+import io.ibid.cli.Programs;
+import io.ibid.cli.processes.Child;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes the code of the first visit from the page, and runs it. */
+@InBrowser
+class ConsoleStartTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void an_empty_database_shows_a_java_program_that_connects(ConsoleBrowser browser, Site site) throws Exception {
+        browser.open(site, "/");
+        browser.awaitText("No device yet");
+        browser.awaitText("No documents yet");
+        assertThat(browser.fragment()).isEqualTo("#/start");
+        browser.assertAccessible();
+        browser.screenshot("start");
+
+        runJavaProgram(browser, site);
+
+        browser.open(site, "/");
+        browser.await("the mesh", () -> browser.fragment().equals("#/mesh"));
+    }
+
+    @Test
+    void the_commands_start_a_peer_whose_own_console_connects_an_app(ConsoleBrowser browser, Site shared)
+            throws Exception {
+        Programs.require("curl");
+        Site site = shared.createDatabase("commands");
+        browser.open(site, "/start?client=http");
+        assertThat(bash(code(browser, "Command"), Map.of("KEY", site.key())).waitFor())
+                .isZero();
+        browser.press("Command line");
+        browser.awaitText("ibid peer");
+        // The words are split by the shell, as they are for a user. Only the data folder is the test's own.
+        String command = code(browser, "Command").replace("ibid peer --data ditto-peer", "printf '%s\\n' peer");
+        String[] arguments = bash(command + " --http 127.0.0.1:0", Map.of())
+                .inputReader()
+                .lines()
+                .toArray(String[]::new);
+
+        try (Child process = Site.start(folder, arguments)) {
+            Site peer = Site.of(process);
+            browser.await("the note on the peer", () -> hasNote(peer, "Hello from curl"));
+
+            browser.open(peer, "/admin/databases");
+            browser.awaitText("A peer has only one database");
+            browser.press("Connect");
+            browser.awaitText("the database commands of this peer");
+            runJavaProgram(browser, peer);
+            browser.leavePage();
+        }
+    }
+
+    private void runJavaProgram(ConsoleBrowser browser, Site site) throws IOException, InterruptedException {
+        Files.writeString(folder.resolve("Hello.java"), code(browser, "Hello.java"));
+        String ibid = "ibid() { [ \"$1\" = classpath ] && echo \"$IBID_CLASS_PATH\"; }; exec ";
+        Process app = bash(
+                ibid + code(browser, "Command"),
+                Map.of("IBID_CLASS_PATH", Launched.CLASS_PATH, "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"));
+        try {
+            browser.await("the note of the app", () -> hasNote(site, "Hello from Java") || !app.isAlive());
+            assertThat(app.isAlive()).as(Files.readString(errors())).isTrue();
+            browser.awaitText("connected");
+            browser.awaitText("1 collection");
+            app.getOutputStream().close();
+            assertThat(app.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(app.exitValue()).isZero();
+            assertThat(app.inputReader().lines()).anyMatch(line -> line.contains("Hello from Java"));
+        } finally {
+            app.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String code(ConsoleBrowser browser, String label) {
+        return browser.find("pre[aria-label='" + label + "']").getDomProperty("textContent");
+    }
+
+    private static boolean hasNote(Site site, String text) {
+        return !site.execute("SELECT * FROM notes WHERE text = " + Site.json(text))
+                .isEmpty();
+    }
+
+    private Process bash(String command, Map<String, String> variables) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", command)
+                .directory(folder.toFile())
+                .redirectError(errors().toFile());
+        Map<String, String> environment = builder.environment();
+        environment.putAll(variables);
+        environment.put("IBID_LAN_INTERFACES", "none");
+        environment.put("no_proxy", "127.0.0.1");
+        environment.put(
+                "PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + environment.get("PATH"));
+        return builder.start();
+    }
+
+    private Path errors() {
+        return folder.resolve("errors");
+    }
+}
