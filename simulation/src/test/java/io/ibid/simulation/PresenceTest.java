@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.TreeSet;
+import java.util.Set;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -167,7 +169,7 @@ class PresenceTest {
         SimulatedPeer a = peer(server);
         SimulatedPeer b = peer(a);
         SimulatedPeer stranger = peer(server);
-        List<String> said = new ArrayList<>();
+        Set<String> said = new TreeSet<>();
         lab.network.tap((from, to, frame) -> {
             if (frame[0] == CHANNEL && (from + to).contains(server.address())) {
                 said.add(from + ">" + to);
@@ -178,7 +180,33 @@ class PresenceTest {
         assertThat(seen(a)).isEqualTo("[2] 2{}[1]");
         assertThat(graph(a).hasServer()).isTrue();
         assertThat(seen(stranger)).isEqualTo("[]");
-        assertThat(said).isEmpty();
+        assertThat(said).as("only a device with neighbours reports").containsExactly(a.address() + ">" + server.address());
+    }
+
+    @Test
+    void a_server_follows_the_devices_behind_its_devices() {
+        SimulatedPeer server = lab.peer(true);
+        lab.start(server, List.of());
+        SimulatedPeer a = peer(server);
+        SimulatedPeer b = peer(a);
+        SimulatedPeer c = peer(b);
+        peer(c, server);
+        lab.run(4_000);
+        assertThat(seen(server)).isEqualTo("[1, 4] 1{}s[0, 2] 2{}[1, 3] 3{}[2, 4] 4{}s[0, 3]");
+
+        lab.network.cut(a.address(), server.address());
+        lab.run(20_000);
+        assertThat(seen(server)).isEqualTo("[4] 1{}[2] 2{}[1, 3] 3{}[2, 4] 4{}s[0, 3]");
+
+        b.die(false);
+        lab.run(15_000);
+        assertThat(seen(server)).isEqualTo("[4] 3{}[4] 4{}s[0, 3]");
+
+        lab.run(REST_MS + 5_000);
+        b.jumpClock(-86_400_000);
+        start(b, List.of(a));
+        lab.run(20_000);
+        assertThat(seen(server)).isEqualTo("[4] 1{}[2] 2{}[1, 3] 3{}[2, 4] 4{}s[0, 3]");
     }
 
     @Test

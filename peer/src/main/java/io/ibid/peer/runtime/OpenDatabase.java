@@ -160,6 +160,7 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.deviceKey().peerKey());
         this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
         this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
+        loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
         database.store().register(remoteQueries);
         database.store().register(supportBundles);
         database.store().register(new SyncDiagnosis(database, sync, options.server()));
@@ -310,7 +311,7 @@ public final class OpenDatabase implements AutoCloseable {
         return statements.siblings(document, field);
     }
 
-    /** Remote queries to the devices that are connected to this server. */
+    /** Remote queries to the devices that this peer can reach. */
     public RemoteQueryClient remoteQueries() {
         return remoteQueries;
     }

@@ -1,5 +1,7 @@
 package io.ibid.server.api;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -14,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 
-/** {@code GET /presence}: the SDK's presence graph. A server takes no part in the mesh, so it lists its connected devices instead. */
+/** {@code GET /presence}: the SDK's presence graph. A server lists its connected devices, and those that it reaches through them. */
 public final class PresenceHandler {
     private PresenceHandler() {}
 
@@ -29,19 +31,26 @@ public final class PresenceHandler {
                 mesh.hasServer(),
                 database.options().server() ? List.of() : mesh.connections());
         List<Peer> remote = database.options().server()
-                ? devices(database)
+                ? devices(database, mesh)
                 : PresenceJson.others(mesh, database.sync().identityMetadata());
         exchange.send(
                 200, Format.JSON.mediaType(), PresenceJson.graph(local, remote).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The rows of {@code system:peers}, which has a device twice while it reconnects. */
-    private static List<Peer> devices(OpenDatabase database) {
+    /** The rows of {@code system:peers}. The devices that form a mesh are shown as in the graph, but without their links to this server. */
+    private static List<Peer> devices(OpenDatabase database, PresenceGraph mesh) {
         Function<PeerKey, Value.Struct> identityMetadata = database.sync().identityMetadata();
-        return database.remoteQueries().rows().stream()
-                .map(row -> device(row, identityMetadata))
-                .distinct()
-                .toList();
+        Map<String, Peer> devices = new HashMap<>();
+        for (Value.Struct row : database.remoteQueries().rows()) {
+            devices.put(text(row, "_id"), device(row, identityMetadata));
+        }
+        PeerKey server = PeerKey.parse(database.peerKey());
+        for (Peer peer : PresenceJson.others(mesh, identityMetadata)) {
+            if (peer.description() != null) {
+                devices.put(peer.key(), peer.withoutConnectionTo(server));
+            }
+        }
+        return List.copyOf(devices.values());
     }
 
     private static Peer device(Value.Struct row, Function<PeerKey, Value.Struct> identityMetadata) {

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /** Stands for signatures where nobody forges any: a hash of the signer's name and the message. */
-record SimulatedSignatures(PeerKey own) implements Signatures {
+public record SimulatedSignatures(PeerKey own) implements Signatures {
 
     @Override
     public byte[] sign(byte[] message) {

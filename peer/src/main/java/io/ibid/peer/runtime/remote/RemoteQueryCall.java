@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.remote;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
 
+import java.util.function.Consumer;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RemoteRequest;
@@ -23,10 +24,15 @@ public final class RemoteQueryCall implements AutoCloseable {
     /** Loop only. */
     private long bytesLeft;
 
+    /** As {@link RemoteQueries#send}. */
+    interface Sender {
+        Runnable send(PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done);
+    }
+
     /** @param bytesMax the limit for all responses together */
     RemoteQueryCall(
             Loop loop,
-            RemoteQueries queries,
+            Sender sender,
             List<PeerKey> devices,
             RemoteRequest request,
             long timeoutMs,
@@ -36,15 +42,15 @@ public final class RemoteQueryCall implements AutoCloseable {
         this.responses = new PeerResponse[devices.size()];
         this.pending = new CountDownLatch(devices.size());
         this.bytesLeft = bytesMax;
-        loop.execute(() -> start(queries, request, new RemoteQueries.Limits(timeoutMs, this::reserveBytes)));
+        loop.execute(() -> start(sender, request, new RemoteQueries.Limits(timeoutMs, this::reserveBytes)));
     }
 
-    private void start(RemoteQueries queries, RemoteRequest request, RemoteQueries.Limits limits) {
+    private void start(Sender sender, RemoteRequest request, RemoteQueries.Limits limits) {
         long startNs = System.nanoTime();
         for (int i = 0; i < responses.length; i++) {
             int index = i;
             PeerKey peer = devices.get(i);
-            cancels.add(queries.send(peer, request, limits, response -> onResponse(index, peer, response, startNs)));
+            cancels.add(sender.send(peer, request, limits, response -> onResponse(index, peer, response, startNs)));
         }
     }
 

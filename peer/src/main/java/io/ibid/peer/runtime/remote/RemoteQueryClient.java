@@ -1,5 +1,12 @@
 package io.ibid.peer.runtime.remote;
 
+import io.ibid.core.value.Json;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -27,8 +34,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends remote queries to the devices that are connected to this server. It also is the collection {@code system:peers}, which lists those
- * devices with what they have reported about themselves. Any thread but the loop's.
+ * Sends remote queries to the devices that this peer can reach, directly or through relays. It also is the collection {@code system:peers},
+ * which lists those devices with what they have reported about themselves. Any thread but the loop's.
  */
 public final class RemoteQueryClient implements SystemCollection {
     /** Pairs of field names: in {@code system:peers}, and in the document that a device writes about itself. */
@@ -57,30 +64,45 @@ public final class RemoteQueryClient implements SystemCollection {
         return RemoteQuery.PEERS;
     }
 
+    /** The connected peers in the order in which they connected, and then those behind relays. */
     @Override
     public List<Value.Struct> rows() {
-        List<Value.Struct> rows = new ArrayList<>();
+        PresenceGraph graph = database.presence().graph();
+        Map<PeerKey, Value.Struct> rows = new LinkedHashMap<>();
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
             for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
-                rows.add(row(source, peer));
+                rows.put(peer.key(), row(source, graph, peer.key(), peer.isServer(), 1));
             }
+            graph.hops().forEach((key, hops) -> rows.computeIfAbsent(key, relayed -> row(source, graph, key, false, hops)));
         }
-        return rows;
+        return List.copyOf(rows.values());
     }
 
-    private static Value.Struct row(Source source, RemoteQueries.ConnectedPeer peer) {
-        Value key = Value.of(peer.key().toString());
-        Value.Struct.Builder row = Value.Struct.builder()
-                .put("_id", key)
-                .put(RemoteQuery.PEER_KEY, key)
-                .put("isDittoServer", Value.of(peer.isServer()));
+    /** Presence is more recent than small peer info, and so overrides it. */
+    private static Value.Struct row(Source source, PresenceGraph graph, PeerKey peer, boolean isServer, int hops) {
+        Value key = Value.of(peer.toString());
+        Map<String, Value> fields = new LinkedHashMap<>();
         Row reported = source.find(DocumentKey.SMALL_PEER_INFO, DocumentId.of(key), Typing.FLEXIBLE);
         if (reported != null) {
             for (String[] names : REPORTED_FIELDS) {
-                row.put(names[0], reported.document().get(names[1]));
+                fields.put(names[0], reported.document().get(names[1]));
             }
         }
+        PresenceGraph.Member member = graph.member(peer);
+        PeerDescription announced = member == null ? null : member.description();
+        if (announced != null) {
+            fields.put("deviceName", Value.of(announced.deviceName()));
+            fields.put("os", Value.of(announced.os()));
+            fields.put("dittoSdkVersion", Value.of(announced.release()));
+            fields.put("peerMetadata", Json.parse(announced.metadata()));
+        }
+        Value.Struct.Builder row = Value.Struct.builder()
+                .put("_id", key)
+                .put(RemoteQuery.PEER_KEY, key)
+                .put("isDittoServer", Value.of(isServer))
+                .put("hops", Value.of(hops));
+        fields.forEach(row::put);
         return row.build();
     }
 
@@ -88,13 +110,9 @@ public final class RemoteQueryClient implements SystemCollection {
      * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
      * @param bytesMax the limit for all responses together
-     * @throws IbidException for everything that is wrong with the statement, and {@code query/unsupported} on a device
+     * @throws IbidException for everything that is wrong with the statement
      */
     public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, long bytesMax) {
-        if (!isServer) {
-            throw new IbidException(
-                    ErrorCode.QUERY_UNSUPPORTED, "only a server can send remote queries; this peer is a device");
-        }
         RemoteQuery query = StatementThread.prepare(
                 text, () -> RemoteQuery.prepare(text, database.settings().options(strict)));
         List<PeerKey> devices = new ArrayList<>();
@@ -109,6 +127,16 @@ public final class RemoteQueryClient implements SystemCollection {
         long timeoutMs = TimeUnit.SECONDS.toMillis(
                 database.parameters().current().get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS));
         RemoteRequest request = new RemoteRequest(query.question().text(), strict, arguments);
-        return new RemoteQueryCall(loop, database.remoteQueries(), devices, request, timeoutMs, bytesMax);
+        return new RemoteQueryCall(loop, sender(), devices, request, timeoutMs, bytesMax);
+    }
+
+    /** A server asks its own devices on their links, which those of version 0.1 also understand. */
+    private RemoteQueryCall.Sender sender() {
+        Set<PeerKey> ownDevices = database.remoteQueries().connectedPeers().stream()
+                .map(RemoteQueries.ConnectedPeer::key)
+                .collect(Collectors.toSet());
+        return (to, request, limits, done) -> isServer && ownDevices.contains(to)
+                ? database.remoteQueries().send(to, request, limits, done)
+                : database.routedQueries().send(to, request, limits, done);
     }
 }

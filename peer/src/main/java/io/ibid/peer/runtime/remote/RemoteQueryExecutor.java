@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 
 /**
  * Runs the remote queries that this device receives, on threads of its own, so that a slow query delays neither sync nor the application. The
- * queue needs no bound here, because {@link io.ibid.core.remote.RemoteQueries} limits the running requests of each server.
+ * queue needs no bound here, because {@link io.ibid.core.remote.RemoteQueries} limits the running requests of each server, and
+ * {@link io.ibid.core.remote.RoutedQueries} the tunnels.
  */
 public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable {
     private static final Logger LOG = Logs.of(RemoteQueryExecutor.class);
@@ -102,8 +103,8 @@ public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable 
             return new RemoteResponse.Rows(rows.finish(summary(execution.warnings(), execution.warningsTotal())));
         } catch (IbidException e) {
             return new RemoteResponse.Failed(e.code().text(), String.valueOf(e.getMessage()));
-        } catch (Throwable e) { // the server gets an error response, and the thread survives
-            LOG.error("A remote query from the server failed", e);
+        } catch (Throwable e) { // the requester gets an error response, and the thread survives
+            LOG.error("A remote query failed", e);
             return new RemoteResponse.Failed(
                     ErrorCode.QUERY_EXECUTION.text(), "the remote query failed on the device; see the device's log");
         }

@@ -29,7 +29,13 @@ public final class PresenceJson {
             @Nullable PeerDescription description,
             Value.Struct identityMetadata,
             boolean hasServer,
-            List<Connection> connections) {}
+            List<Connection> connections) {
+
+        public Peer withoutConnectionTo(PeerKey other) {
+            List<Connection> remaining = connections.stream().filter(link -> !link.peer().equals(other)).toList();
+            return new Peer(key, description, identityMetadata, hasServer, remaining);
+        }
+    }
 
     private PresenceJson() {}
 
