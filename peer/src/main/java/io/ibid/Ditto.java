@@ -99,7 +99,7 @@ public final class Ditto implements DittoResource {
         this.database = database;
         this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
         this.watches = new Watches(name, stages);
-        this.conditions = new TransportConditions(watches);
+        this.conditions = new TransportConditions(watches, database.mesh()::configuredAddresses);
         this.stagedStore = new DittoStore(database, stages);
         this.presence = new DittoPresence(database, watches, stages, () -> deviceName);
         this.auth = config.getConnect() instanceof DittoConfig.Connect.Server(String url)
@@ -268,7 +268,8 @@ public final class Ditto implements DittoResource {
 
     /**
      * Calls the listener with the condition of each transport soon after registration, and again whenever one changes. Calls are made one
-     * at a time, on an SDK thread.
+     * at a time, on an SDK thread. {@code Tcp} and {@code WebSocket} report {@code CannotEstablishConnection} while none of their configured
+     * addresses is reached, unless their listener has failed too.
      *
      * @return a handle that stops the calls when cancelled
      */

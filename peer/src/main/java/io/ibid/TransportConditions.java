@@ -1,5 +1,9 @@
 package io.ibid;
 
+import io.ibid.peer.transport.ServerAddress;
+import io.ibid.core.sync.status.AddressStatus;
+import java.util.function.Supplier;
+import java.util.List;
 import io.ibid.peer.sdk.Watches;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -10,10 +14,13 @@ final class TransportConditions {
     private static final long LOOK_MS = 200;
 
     private final Watches watches;
+    private final Supplier<List<AddressStatus>> addresses;
     private volatile Map<DittoConditionSource, DittoTransportCondition> conditions = Map.of();
 
-    TransportConditions(Watches watches) {
+    /** @param addresses the state of the configured addresses */
+    TransportConditions(Watches watches, Supplier<List<AddressStatus>> addresses) {
         this.watches = watches;
+        this.addresses = addresses;
         set(DittoConditionSource.Bluetooth, DittoTransportCondition.NoBleHardware);
         set(DittoConditionSource.WifiAware, DittoTransportCondition.WifiDisabled);
     }
@@ -32,13 +39,31 @@ final class TransportConditions {
         }
     }
 
+    /** The conditions that were set, with the outcome of dialling for each transport that has no failure of its own. */
+    private Map<DittoConditionSource, DittoTransportCondition> current() {
+        Map<DittoConditionSource, DittoTransportCondition> dialled = new EnumMap<>(DittoConditionSource.class);
+        for (AddressStatus status : addresses.get()) {
+            DittoConditionSource source =
+                    ServerAddress.isUrl(status.address()) ? DittoConditionSource.WebSocket : DittoConditionSource.Tcp;
+            if (status.isConnected()) {
+                dialled.put(source, DittoTransportCondition.Ok);
+            } else if (status.failure() != null) {
+                dialled.putIfAbsent(source, DittoTransportCondition.CannotEstablishConnection);
+            }
+        }
+        Map<DittoConditionSource, DittoTransportCondition> current = new EnumMap<>(conditions);
+        dialled.forEach((source, outcome) ->
+                current.merge(source, outcome, (set, unused) -> set == DittoTransportCondition.Ok ? outcome : set));
+        return current;
+    }
+
     DittoAsyncCancellable observe(Ditto.TransportConditionListener listener) {
         Map<DittoConditionSource, DittoTransportCondition> told = new EnumMap<>(DittoConditionSource.class);
-        return watches.watch(LOOK_MS, () -> conditions, now -> {
-            for (Map.Entry<DittoConditionSource, DittoTransportCondition> entry : now.entrySet()) {
-                if (told.put(entry.getKey(), entry.getValue()) != entry.getValue()) {
-                    listener.onTransportConditionChanged(
-                            new DittoTransportConditionEvent(entry.getKey(), entry.getValue()));
+        return watches.watch(LOOK_MS, this::current, now -> {
+            for (DittoConditionSource source : DittoConditionSource.values()) {
+                DittoTransportCondition condition = now.getOrDefault(source, DittoTransportCondition.Unknown);
+                if ((now.containsKey(source) || told.containsKey(source)) && told.put(source, condition) != condition) {
+                    listener.onTransportConditionChanged(new DittoTransportConditionEvent(source, condition));
                 }
             }
         })::cancel;

@@ -3,6 +3,7 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.ibid.Ditto;
 import io.ibid.DittoAsyncCancellable;
 import io.ibid.DittoConditionSource;
@@ -115,6 +116,22 @@ class StartAcceptanceTest extends OneInstance {
             assertThat(observing).isNotNull();
         }
         assertThat(ditto.sync.isActive()).isTrue();
+    }
+
+    @Test
+    void an_address_that_cannot_be_reached_shows_as_a_condition_until_it_can() throws Exception {
+        Ditto other = peers.open("b");
+        ditto.sync.start();
+        other.sync.start();
+        Peers.connect(ditto, other);
+        Map<DittoConditionSource, DittoTransportCondition> conditions = new ConcurrentHashMap<>();
+        other.observeTransportConditions(event -> conditions.put(event.source(), event.condition()));
+
+        ditto.sync.stop();
+        Peers.eventually(
+                () -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.CannotEstablishConnection);
+        ditto.sync.start();
+        Peers.eventually(() -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.Ok);
     }
 
     @Test

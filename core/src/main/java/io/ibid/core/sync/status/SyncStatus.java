@@ -124,6 +124,11 @@ public final class SyncStatus {
         return snapshot.causalGaps();
     }
 
+    /** The configured addresses; none while sync is stopped. */
+    public List<AddressStatus> addresses() {
+        return snapshot.addresses();
+    }
+
     public SyncTotals totals() {
         return snapshot.totals();
     }

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.sync;
 
+import java.util.List;
+import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -41,6 +43,11 @@ public final class Mesh {
     /** The document of {@code GET /api/v5/mesh}, which is computed by this call. */
     public Value.Struct document(boolean isServer) {
         return MeshDocument.of(database, isServer, description);
+    }
+
+    /** Whether each configured address is reached; empty while sync is stopped. */
+    public List<AddressStatus> configuredAddresses() {
+        return database.sync().status().addresses();
     }
 
     /** Who can be reached now, over however many peers. */
