@@ -1,13 +1,13 @@
 package io.ibid;
 
-import io.ibid.peer.transport.ServerAddress;
 import io.ibid.core.sync.status.AddressStatus;
-import java.util.function.Supplier;
-import java.util.List;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.peer.transport.ServerAddress;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The conditions of the transports of one instance. Thread-safe. */
 final class TransportConditions {

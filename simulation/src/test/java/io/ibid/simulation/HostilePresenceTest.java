@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /** The honest peers a, b and c in a row, and a neighbour of b that sends whatever it likes. */
 class HostilePresenceTest {
-    private static final byte[] EMPTY_KNOWN = ChannelId.PRESENCE.newFrame(4).u8(1).varint(0).toByteArray();
+    private static final byte[] EMPTY_KNOWN =
+            ChannelId.PRESENCE.newFrame(4).u8(1).varint(0).toByteArray();
 
     private final Lab lab = new Lab();
     private final SimulatedPeer a = peer("a");
@@ -156,7 +157,8 @@ class HostilePresenceTest {
 
     /** A frame with one record in the form of version 0.1, from a late epoch. */
     private static byte[] news(PeerKey owner, PeerKey signer, String name, List<PeerKey> links) {
-        ByteWriter record = new ByteWriter().bytes(owner.bytes()).varint(1L << 60).varint(0).u8(0);
+        ByteWriter record =
+                new ByteWriter().bytes(owner.bytes()).varint(1L << 60).varint(0).u8(0);
         record.text(name).text("").text("").text("{}").varint(links.size());
         links.stream().sorted().forEach(link -> record.bytes(link.bytes()).text("tcp"));
         byte[] bytes = record.toByteArray();
@@ -277,13 +279,16 @@ class HostilePresenceTest {
     @Test
     void an_identity_is_shown_only_while_the_authority_vouches_for_it() {
         long nowMs = Lab.process(a).wallMs();
-        Value.Struct role = Value.Struct.builder().put("role", Value.of("manager")).build();
+        Value.Struct role =
+                Value.Struct.builder().put("role", Value.of("manager")).build();
         Grant grant = new Grant("ann", Permissions.ALL, role, false, nowMs, nowMs + 3_600_000);
         SimulatedSignatures authority = new SimulatedSignatures(SimulatedAuthority.KEY);
         Attestation genuine = Attestation.sign(c.peerKey(), grant, authority::sign);
         database(a).setLogin(new Login(Grant.UNRESTRICTED, List.of(SimulatedAuthority.KEY)));
 
-        assertThat(shownAfter(grant, genuine)).as("through a relay without a login").isEqualTo(genuine);
+        assertThat(shownAfter(grant, genuine))
+                .as("through a relay without a login")
+                .isEqualTo(genuine);
         assertThat(shownAt(grant.expiresAtMs())).isNull();
         assertThat(shownAfter(grant, Attestation.sign(c.peerKey(), grant, new SimulatedSignatures(c.peerKey())::sign)))
                 .as("its own word")

@@ -2,8 +2,6 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeSet;
-import java.util.Set;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -12,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -180,7 +180,9 @@ class PresenceTest {
         assertThat(seen(a)).isEqualTo("[2] 2{}[1]");
         assertThat(graph(a).hasServer()).isTrue();
         assertThat(seen(stranger)).isEqualTo("[]");
-        assertThat(said).as("only a device with neighbours reports").containsExactly(a.address() + ">" + server.address());
+        assertThat(said)
+                .as("only a device with neighbours reports")
+                .containsExactly(a.address() + ">" + server.address());
     }
 
     @Test

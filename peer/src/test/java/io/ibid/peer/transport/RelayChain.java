@@ -284,7 +284,10 @@ final class RelayChain implements Clock, Timers {
     }
 
     private @Nullable Revocation revocationOf(Grant grant) {
-        return revocations.stream().filter(each -> each.matches(grant)).findFirst().orElse(null);
+        return revocations.stream()
+                .filter(each -> each.matches(grant))
+                .findFirst()
+                .orElse(null);
     }
 
     private void offload(Runnable work, Consumer<@Nullable Throwable> done) {

@@ -78,7 +78,8 @@ class RouteThresholdTest {
             new Random(2).nextBytes(body);
             chain.responder = done -> done.accept(new RemoteResponse.Rows(body));
             chain.send();
-            assertThat(((RemoteResponse.Rows) chain.responses.getFirst()).body()).isEqualTo(body);
+            assertThat(((RemoteResponse.Rows) chain.responses.getFirst()).body())
+                    .isEqualTo(body);
         }
     }
 

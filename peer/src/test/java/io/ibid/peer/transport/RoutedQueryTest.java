@@ -2,15 +2,15 @@ package io.ibid.peer.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,8 @@ class RoutedQueryTest {
     }
 
     private CertificateAuthority newAuthority(String name) throws IOException {
-        Files.createDirectories(folder.resolve(name).resolve(CertificateAuthority.FILE).getParent());
+        Files.createDirectories(
+                folder.resolve(name).resolve(CertificateAuthority.FILE).getParent());
         return CertificateAuthority.open(folder.resolve(name), "shop");
     }
 
@@ -237,7 +238,8 @@ class RoutedQueryTest {
 
         chain.send();
         chain.cut(1, 2);
-        assertThat(chain.lastOutcome()).contains("the route broke", chain.peers.getLast().key.toString());
+        assertThat(chain.lastOutcome())
+                .contains("the route broke", chain.peers.getLast().key.toString());
         assertThat(chain.cancellations).isEqualTo(2);
         assertThat(chain.outcome()).contains("the route is out of date");
         assertThat(chain.hasTimers()).isFalse();

@@ -1,7 +1,5 @@
 package io.ibid.server.api;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -13,7 +11,9 @@ import io.ibid.peer.runtime.sync.PresenceJson.Peer;
 import io.ibid.server.http.Format;
 import io.ibid.server.routing.Exchange;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** {@code GET /presence}: the SDK's presence graph. A server lists its connected devices, and those that it reaches through them. */

@@ -361,7 +361,7 @@ paths:
     get:
       operationId: getPresence
       tags: [devices]
-      summary: List the connected devices of a server, or the mesh of a peer
+      summary: List the devices that a server reaches, or the mesh of a peer
       description: The credential must be allowed to read all documents.
       x-role: read
       responses:
@@ -383,10 +383,9 @@ paths:
     post: &remoteExecute
       operationId: remoteExecute
       tags: [devices]
-      summary: Run a SELECT on connected devices
-      description: Needs the role `admin`, or the permissions `remoteQuery` and `read.everything`. Devices respond only to a server that they have dialled.
+      summary: Run a SELECT on devices, also through relays
+      description: Needs the role `admin`, or the permissions `remoteQuery` and `read.everything`. Each device checks the credential of this server or peer.
       x-role: read
-      x-server-only: true
       requestBody:
         required: true
         content:

@@ -85,6 +85,8 @@ class RestrictedKeyTest {
                 .startsWith("{\"localPeer\":{\"peerKey\":\"" + server.database.peerKey())
                 .endsWith("\"remotePeers\":[]}");
         assertThat(status("/presence", north)).isEqualTo(401);
+        assertThat(status("/api/v5/mesh", reader)).isEqualTo(200);
+        assertThat(status("/api/v5/mesh", north)).isEqualTo(401);
     }
 
     @Test

@@ -65,7 +65,10 @@ final class RelayedDevicesTest {
     private OpenDatabase device(String name, List<String> dials) throws IOException {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder.resolve(name), "demo"));
         devices.add(device);
-        device.execute("INSERT INTO notes DOCUMENTS ({'_id':'of " + name + "'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+        device.execute(
+                        "INSERT INTO notes DOCUMENTS ({'_id':'of " + name + "'})",
+                        Value.Struct.EMPTY,
+                        ExecuteOptions.STANDARD)
                 .close();
         provider.script = request -> FakeProvider.accept("user of " + name, name);
         ServerAddress address = ServerAddress.parse(server.uri("").toString());
@@ -122,13 +125,13 @@ final class RelayedDevicesTest {
                 .map(PresenceJson::peer)
                 .anyMatch(json -> json.contains("\"isConnectedToDittoServer\":true")
                         && json.contains("\"identityServiceMetadata\":{\"shop\":\"gateway\"}")));
-        JsonNode fromKitchen = JSON.readTree(
-                Json.write(kitchen.mesh().document(false)));
+        JsonNode fromKitchen = JSON.readTree(Json.write(kitchen.mesh().document(false)));
         assertThat(entry(fromKitchen.path("nodes"), kitchen).path("serverHops").asInt())
                 .isEqualTo(3);
 
         assertThat(server.ask("v5", ASK_KITCHEN, "{}").body()).contains("[{\"_id\":\"of kitchen\"}]");
-        assertThat(server.ask("v5", "SYNC CONTEXT (PEERS WHERE true) SELECT * FROM notes", "{}").body())
+        assertThat(server.ask("v5", "SYNC CONTEXT (PEERS WHERE true) SELECT * FROM notes", "{}")
+                        .body())
                 .contains("of gateway", "of till", "of kitchen");
         try (RemoteQueryCall call = gateway.remoteQueries().send(ASK_KITCHEN, Value.Struct.EMPTY, false, 1 << 20)) {
             assertThat(call.await(60_000)).isTrue();

@@ -2,7 +2,6 @@ package io.ibid.peer.runtime.remote;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
 
-import java.util.function.Consumer;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RemoteRequest;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One remote query in flight to several devices. Any thread but the loop's. */
 public final class RemoteQueryCall implements AutoCloseable {
@@ -31,12 +31,7 @@ public final class RemoteQueryCall implements AutoCloseable {
 
     /** @param bytesMax the limit for all responses together */
     RemoteQueryCall(
-            Loop loop,
-            Sender sender,
-            List<PeerKey> devices,
-            RemoteRequest request,
-            long timeoutMs,
-            long bytesMax) {
+            Loop loop, Sender sender, List<PeerKey> devices, RemoteRequest request, long timeoutMs, long bytesMax) {
         this.loop = loop;
         this.devices = devices;
         this.responses = new PeerResponse[devices.size()];

@@ -1,16 +1,10 @@
 package io.ibid.peer.runtime.remote;
 
-import io.ibid.core.value.Json;
-import io.ibid.core.mesh.PeerDescription;
-import io.ibid.core.mesh.PresenceGraph;
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.RemoteQuery;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -23,6 +17,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -30,8 +25,12 @@ import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Sends remote queries to the devices that this peer can reach, directly or through relays. It also is the collection {@code system:peers},
@@ -74,7 +73,8 @@ public final class RemoteQueryClient implements SystemCollection {
             for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
                 rows.put(peer.key(), row(source, graph, peer.key(), peer.isServer(), 1));
             }
-            graph.hops().forEach((key, hops) -> rows.computeIfAbsent(key, relayed -> row(source, graph, key, false, hops)));
+            graph.hops()
+                    .forEach((key, hops) -> rows.computeIfAbsent(key, relayed -> row(source, graph, key, false, hops)));
         }
         return List.copyOf(rows.values());
     }

@@ -1,12 +1,12 @@
 package io.ibid.peer.runtime.sync;
 
-import java.util.List;
-import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.Loop;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What others are told about this device, and what it knows of them. Any thread; has no effect once the database is closed. */

@@ -32,7 +32,9 @@ public final class PresenceJson {
             List<Connection> connections) {
 
         public Peer withoutConnectionTo(PeerKey other) {
-            List<Connection> remaining = connections.stream().filter(link -> !link.peer().equals(other)).toList();
+            List<Connection> remaining = connections.stream()
+                    .filter(link -> !link.peer().equals(other))
+                    .toList();
             return new Peer(key, description, identityMetadata, hasServer, remaining);
         }
     }
