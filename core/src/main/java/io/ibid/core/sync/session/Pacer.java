@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.Clock;
 import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.wire.Message;
@@ -27,6 +28,7 @@ final class Pacer {
     private static final int NEGLIGIBLE_DELAY_DIVISOR = 8;
 
     private static final int FAST_GROWTH = 4;
+    private static final long SHRINK_AFTER_MS = 250;
 
     private enum Phase implements CheckedPhase<Phase> {
         /** The first window is not full yet. A small backfill needs no probe. */
@@ -47,6 +49,9 @@ final class Pacer {
      */
     private record Probe(long payload, long sentAtMs, long position, long bytesAhead) {}
 
+    /** A run of responses whose delay has exceeded the target. */
+    private record Lateness(long sinceMs, long bestFittingBytes) {}
+
     private final Clock clock;
     private final Consumer<Message> out;
     private final Queue<Probe> probes = new ArrayDeque<>(1);
@@ -66,6 +71,7 @@ final class Pacer {
     private long baseMs;
 
     private long baseMeasuredAtMs;
+    private @Nullable Lateness lateness;
 
     Pacer(Clock clock, Consumer<Message> out) {
         this.clock = clock;
@@ -102,7 +108,7 @@ final class Pacer {
         long nowMs = clock.monotonicMs();
         long roundTripMs = Math.max(1, nowMs - probe.sentAtMs());
         baseMs = Math.min(baseMs, roundTripMs);
-        resize(probe.bytesAhead(), roundTripMs);
+        resize(probe.bytesAhead(), roundTripMs, nowMs);
         if (phase == Phase.PACING && SyncThreshold.PACING_REMEASURE_MS.isReachedBy(nowMs - baseMeasuredAtMs)) {
             phase = phase.transitionTo(Phase.DRAINING, this); // the route may have become longer
         }
@@ -114,7 +120,7 @@ final class Pacer {
     }
 
     /** The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the target delay. */
-    private void resize(long bytes, long roundTripMs) {
+    private void resize(long bytes, long roundTripMs, long nowMs) {
         if (bytes == 0) {
             return;
         }
@@ -122,11 +128,27 @@ final class Pacer {
         long delayMs = roundTripMs - baseMs;
         long fittingBytes = bytes * (baseMs + targetMs) / roundTripMs;
         if (SyncThreshold.PACING_DELAY_MS.observe(delayMs > targetMs)) {
-            windowBytes = Math.clamp(fittingBytes, MIN_WINDOW_BYTES, windowBytes);
-        } else if (delayMs <= targetMs / NEGLIGIBLE_DELAY_DIVISOR) {
+            shrinkIfLateForLong(fittingBytes, nowMs);
+            return;
+        }
+        lateness = null;
+        if (delayMs <= targetMs / NEGLIGIBLE_DELAY_DIVISOR) {
             windowBytes = Math.max(windowBytes, FAST_GROWTH * bytes);
         } else {
             windowBytes = Math.max(windowBytes, Math.min(fittingBytes, 2 * bytes));
+        }
+    }
+
+    /** A busy processor or a short stall delays some responses too, so the best one of a whole period counts. */
+    private void shrinkIfLateForLong(long fittingBytes, long nowMs) {
+        Lateness late = lateness == null
+                ? new Lateness(nowMs, fittingBytes)
+                : new Lateness(lateness.sinceMs(), Math.max(lateness.bestFittingBytes(), fittingBytes));
+        if (nowMs - late.sinceMs() < SHRINK_AFTER_MS) {
+            lateness = late;
+        } else {
+            windowBytes = Math.clamp(late.bestFittingBytes(), MIN_WINDOW_BYTES, windowBytes);
+            lateness = null;
         }
     }
 
