@@ -267,7 +267,7 @@ class TransportThresholdTest {
             assertThat(excess.getInputStream().read()).isEqualTo(-1);
         }
         try (Network network = new Network(production.with(TLS_HANDSHAKE_MS, 100), KEY);
-                LogLines log = new LogLines(Transport.class.getName());
+                LogLines log = new LogLines(IncomingConnections.class.getName());
                 Socket trickling = network.rawClient()) {
             // A TLS record of 16 KiB, one byte at a time: no single read takes long.
             trickling.getOutputStream().write(new byte[] {0x16, 3, 3, 0x40, 0});

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.session;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.Clock;
 import io.ibid.core.sync.shared.CheckedPhase;
 import io.ibid.core.sync.wire.Message;
@@ -8,6 +7,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Paces the bulk data of one link, which is backfills and attachments, so that a live change never waits long behind it. Loop only.
