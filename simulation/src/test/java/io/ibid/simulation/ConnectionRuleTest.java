@@ -272,7 +272,7 @@ class ConnectionRuleTest {
         discover(seventh, List.of(hub));
         assertThat(mesh.connectionsDuring(120_000)).isBetween(10L, 20L);
         assertThat(status(seventh).state()).isEqualTo(State.AT_CAPACITY);
-        assertThat(status(seventh).lastError()).contains("at capacity", LAN_LIMIT);
+        assertThat(String.valueOf(status(seventh).failure())).contains("at capacity", LAN_LIMIT);
         assertThat(neighbors(hub)).hasSize(6);
 
         spokes.getFirst().die(false);

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -102,7 +103,7 @@ public final class ApiClient implements AutoCloseable {
     /** As {@link #call} with GET, but returns null if the server lacks the route, or does not show it to this key. */
     public Value.@Nullable Struct getIfAvailable(String path) {
         HttpResponse<InputStream> response = send(request(path), new Cancellation());
-        if (response.statusCode() == 403 || response.statusCode() == 404) {
+        if (List.of(401, 403, 404).contains(response.statusCode())) {
             abort(response);
             return null;
         }

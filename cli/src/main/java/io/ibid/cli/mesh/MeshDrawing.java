@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class MeshDrawing {
     private static final int KEY_CHARS = 10;
     private static final int NAME_CELLS = 24;
+    private static final List<String> COLUMNS = List.of("mesh", "link", "server", "lag", "key", "also linked to");
+
+    /** A terminal of less than this width gets only the first columns, so that the tree is not cut. */
+    private static final int WIDE_CELLS = 80;
+
+    private static final int NARROW_COLUMNS = 4;
 
     /** The summary, the header and the rule. */
     private static final int HEADER_LINES = 3;
@@ -120,8 +126,9 @@ public final class MeshDrawing {
         int shown = rows.size() + HEADER_LINES <= linesMax
                 ? rows.size()
                 : Math.clamp(linesMax - HEADER_LINES - 1, 0, rows.size());
-        Table table = new Table(List.of("mesh", "key", "link", "server", "lag", "also linked to"));
-        rows.subList(0, shown).forEach(row -> table.add(cells(row)));
+        int columnCount = columns < WIDE_CELLS ? NARROW_COLUMNS : COLUMNS.size();
+        Table table = new Table(COLUMNS.subList(0, columnCount));
+        rows.subList(0, shown).forEach(row -> table.add(cells(row).subList(0, columnCount)));
         List<String> lines = new ArrayList<>(List.of(summary()));
         lines.addAll(table.lines(columns));
         if (shown < rows.size()) {
@@ -148,10 +155,10 @@ public final class MeshDrawing {
                 .collect(Collectors.joining(", "));
         return List.of(
                 Value.of(row.branch() + node.name() + (node.parent == null ? " (this peer)" : "")),
-                Value.of(node.shortKey()),
                 Value.of(text(link, "transport")),
                 Value.of(routeToServer(node)),
                 Value.of(lag(link)),
+                Value.of(node.shortKey()),
                 Value.of(others));
     }
 

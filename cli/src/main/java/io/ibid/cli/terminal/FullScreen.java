@@ -55,6 +55,8 @@ public final class FullScreen implements AutoCloseable {
 
     /** Foreign functions need no file to be unpacked at each start; where the JVM is too old for them, {@code stty} does it, or JNI on Windows. */
     public static Terminal systemTerminal() throws IOException {
+        // Otherwise JLine draws lines in the VT100 character set, which some UTF-8 terminals show as letters.
+        System.setProperty(TerminalBuilder.PROP_DISABLE_ALTERNATE_CHARSET, "true");
         return TerminalBuilder.builder()
                 .name("ibid")
                 .system(true)

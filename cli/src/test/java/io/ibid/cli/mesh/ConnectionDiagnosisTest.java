@@ -109,6 +109,19 @@ class ConnectionDiagnosisTest {
     }
 
     @Test
+    void a_peer_that_breaks_the_protocol() throws Exception {
+        Member till = peer("till").start();
+        try (Socket stranger = new Socket(
+                InetAddress.getLoopbackAddress(),
+                PeerAddress.parse(till.address()).port())) {
+            // A frame of three bytes on the sync channel, with a message type that no version has.
+            stranger.getOutputStream().write(new byte[] {0, 0, 0, 3, 0, 0x10, 0x7f});
+            stranger.getInputStream().readAllBytes();
+        }
+        till.awaitCauses(Cause.INCOMPATIBLE_PEER);
+    }
+
+    @Test
     void a_port_that_refuses_until_a_peer_listens_there() throws Exception {
         String address = Scene.closedPort();
         Member till = peer("till").start(address);
@@ -156,6 +169,39 @@ class ConnectionDiagnosisTest {
         till.database.sync().askBeforeConnecting(null);
         till.awaitHealthy(1);
         kitchen.awaitHealthy(1);
+    }
+
+    private static void list(Member peer, Member listed) {
+        peer.execute("ALTER SYSTEM SET transports_discovered_peers = [{'address': 'tcp://" + listed.address()
+                + "', 'type': 'candidate'}]");
+    }
+
+    @Test
+    void a_listed_peer_in_another_sync_group() {
+        Member till = peer("till").start();
+        Member bar = peer("bar").start();
+        bar.database.sync().setSyncGroup(7);
+        list(bar, till);
+        bar.awaitCauses(Cause.OTHER_SYNC_GROUP);
+        till.awaitCauses(Cause.OTHER_SYNC_GROUP);
+
+        bar.database.sync().setSyncGroup(0);
+        bar.awaitHealthy(1);
+        till.awaitHealthy(1);
+    }
+
+    @Test
+    void a_listed_peer_at_capacity() {
+        Member till = peer("till").start();
+        till.execute("ALTER SYSTEM SET mesh_chooser_max_wlan_connections = 0");
+        Member bar = peer("bar").start();
+        list(bar, till);
+        bar.awaitCauses(Cause.AT_CAPACITY);
+        till.awaitCauses(Cause.AT_CAPACITY);
+
+        till.execute("ALTER SYSTEM RESET mesh_chooser_max_wlan_connections");
+        bar.awaitHealthy(1);
+        till.awaitHealthy(1);
     }
 
     @Test

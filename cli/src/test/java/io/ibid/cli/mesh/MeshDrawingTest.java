@@ -35,11 +35,11 @@ class MeshDrawingTest {
         assertThat(lines.subList(3, lines.size()))
                 .map(String::stripTrailing)
                 .containsExactly(
-                        "till-1 (this peer)  pkA             direct",
-                        "├─ server           pkS  websocket          12 documents",
-                        "├─ till-2           pkB  tls        2 hops  in sync       till-3",
-                        "│  └─ pkD           pkD  tls        3 hops",
-                        "└─ till-3           pkC  tls        2 hops  in sync       till-2");
+                        "till-1 (this peer)             direct                pkA",
+                        "├─ server           websocket          12 documents  pkS",
+                        "├─ till-2           tls        2 hops  in sync       pkB  till-3",
+                        "│  └─ pkD           tls        3 hops                pkD",
+                        "└─ till-3           tls        2 hops  in sync       pkC  till-2");
     }
 
     @Test

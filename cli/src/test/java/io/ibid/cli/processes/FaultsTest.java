@@ -171,6 +171,7 @@ class FaultsTest {
                     server.http().require(insert("theirs-" + i));
                 }
                 assertThat(ids(full)).as("it still reads").containsAll(acknowledged);
+                team.awaitCount(full, "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'", 1);
                 assertThat(ids(server)).as("the server is not concerned").contains("theirs-29");
             }
             try (Child again = Child.start("again", folder, arguments)) {

@@ -20,11 +20,6 @@ public record CandidateStatus(
         String address,
         @Nullable ConnectionFailure failure) {
 
-    /** The text of the failure, or an empty string. */
-    public String lastError() {
-        return failure == null ? "" : failure.text();
-    }
-
     public enum State {
         /** A link to the peer is open, whichever end dialed it. */
         CONNECTED,

@@ -51,14 +51,19 @@ public record LanStatus(
         if (networks.isEmpty()) {
             return new LanStatus(State.NO_INTERFACE, null, port, networks, census);
         }
-        List<Discovery.Network> external =
-                networks.stream().filter(network -> !network.isLoopback()).toList();
-        List<Discovery.Network> decisive = external.isEmpty() ? networks : external;
+        List<Discovery.Network> decisive = decisive(networks);
         if (decisive.stream().anyMatch(network -> network.error() == null)) {
             return new LanStatus(State.ON, null, port, networks, census);
         }
         Discovery.Network failed = decisive.getFirst();
         return new LanStatus(State.FAILED, failed.name() + ": " + failed.error(), port, networks, census);
+    }
+
+    /** The interfaces that lead to other devices, or loopback if there are none. */
+    public static List<Discovery.Network> decisive(List<Discovery.Network> networks) {
+        List<Discovery.Network> external =
+                networks.stream().filter(network -> !network.isLoopback()).toList();
+        return external.isEmpty() ? networks : external;
     }
 
     /** The value of the row {@code lan} in {@code system:transports_info}. */

@@ -29,6 +29,10 @@ public record CustomTransport(String name, LinkProfile profile, Opener opener) {
         Streams open() throws IOException;
     }
 
+    public static boolean isAddress(String address) {
+        return address.startsWith(PREFIX);
+    }
+
     /** The address under which the core dials it. Both ends dial, and {@link StreamLine} decides which of them counts as the dialler. */
     public String address() {
         return PREFIX + name;

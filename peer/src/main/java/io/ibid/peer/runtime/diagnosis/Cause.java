@@ -29,7 +29,7 @@ public enum Cause {
             "Raise mesh_chooser_max_wlan_connections, or connect the peer by a configured address, which does not count."),
     CONNECTION_FAILED("The logs of both peers have the details."),
     DISCOVERY_FAILED(
-            "Connect the device to a network, and check that IBID_LAN_INTERFACES does not exclude its interface."),
+            "Connect the device to a network that IBID_LAN_INTERFACES allows, and free the port of tcp_server_bind_mdns_server_port."),
     MULTICAST_BLOCKED("Allow UDP port 5353 in the firewall, or list the other peers in transports_discovered_peers."),
     NO_PEER_FOUND(
             "Start another peer on this network. If one is running, allow multicast (UDP port 5353) in the access point and the"

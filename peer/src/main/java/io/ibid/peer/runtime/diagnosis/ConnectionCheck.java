@@ -8,11 +8,13 @@ import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.Rejection;
 import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.peer.transport.CustomTransport;
 import io.ibid.peer.transport.ServerAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class ConnectionCheck {
     /** Failures that a device which was switched off, a port scanner or a load balancer's probe causes too. */
     private static final Set<Kind> INCONCLUSIVE =
             EnumSet.of(Kind.UNKNOWN_HOST, Kind.REFUSED, Kind.NO_RESPONSE, Kind.NOT_A_PEER, Kind.CLOSED, Kind.OTHER);
+
+    private static final ConnectionFailure NO_ROOM =
+            new ConnectionFailure(Kind.AT_CAPACITY, "this peer has as many discovered links as it may");
 
     private record Explanation(Cause cause, String because) {}
 
@@ -54,7 +59,8 @@ final class ConnectionCheck {
                                 + ", so no other peer accepts it."));
             case REVOKED ->
                 findings.add(new Finding(
-                        Cause.LOGIN_REVOKED, "This peer's login was revoked, and it has not got a new one."));
+                        Cause.LOGIN_REVOKED,
+                        "This peer's login has ended before its expiry, so it was probably revoked."));
         }
     }
 
@@ -64,10 +70,12 @@ final class ConnectionCheck {
                 && !facts.isListening()
                 && facts.sync().addresses().isEmpty()
                 && facts.candidates().isEmpty()
-                && facts.lan().state() == LanStatus.State.DISABLED) {
-            findings.add(new Finding(
-                    Cause.NO_TRANSPORT,
-                    "This peer has no address to connect to, listens on no port, and does not search the LAN."));
+                && facts.lan().state() == LanStatus.State.DISABLED
+                && facts.lan().port() == 0) {
+            findings.add(
+                    new Finding(
+                            Cause.NO_TRANSPORT,
+                            "This peer is connected to nobody: it has no address to connect to and no port for peers, and does not search the LAN."));
         }
     }
 
@@ -87,8 +95,6 @@ final class ConnectionCheck {
     /** Announcements outlive their devices, so a discovered peer that does not respond matters only to a peer that has nobody else. */
     private void checkDiscovered(CandidateStatus status) {
         String address = status.candidate().addresses().getFirst();
-        ConnectionFailure failure =
-                status.lastError().isEmpty() ? null : new ConnectionFailure(Kind.OTHER, status.lastError());
         switch (status.state()) {
             case CONNECTED, RELAYED, SELF -> {}
             case PENDING -> {
@@ -97,7 +103,9 @@ final class ConnectionCheck {
                 }
             }
             case UNREACHABLE, REJECTED, AT_CAPACITY, OTHER_GROUP -> {
-                if (failure != null && (facts.isAlone() || isFault(failure))) {
+                // Without a failure, this peer has had no room to try.
+                ConnectionFailure failure = Objects.requireNonNullElse(status.failure(), NO_ROOM);
+                if (facts.isAlone() || status.candidate().isForced() || isFault(failure)) {
                     addOutgoing(address, status.peer(), failure);
                 }
             }
@@ -112,7 +120,8 @@ final class ConnectionCheck {
     private void checkIncoming(Rejection rejection) {
         PeerKey peer = rejection.peer();
         Kind kind = rejection.failure().kind();
-        if (INCONCLUSIVE.contains(kind) || kind == Kind.SELF || (peer != null && facts.isInMesh(peer))) {
+        boolean matters = isFault(rejection.failure()) || (kind == Kind.OTHER_SYNC_GROUP && facts.isAlone());
+        if (!matters || kind == Kind.SELF || (peer != null && facts.isInMesh(peer))) {
             return;
         }
         String who = peer == null ? "A peer" : Sentences.capitalized(facts.name(peer));
@@ -137,13 +146,19 @@ final class ConnectionCheck {
         if (failure.kind() == Kind.NO_CREDENTIAL && facts.login() != Facts.OwnLogin.NO_DEFECT) {
             return; // the finding about the login says more
         }
-        Explanation explanation = explain(failure, ServerAddress.isUrl(address));
+        Explanation explanation = CustomTransport.isAddress(address) && INCONCLUSIVE.contains(failure.kind())
+                ? new Explanation(Cause.CONNECTION_FAILED, "no peer responds on that stream" + detail(failure))
+                : explain(failure, ServerAddress.isUrl(address));
         findings.add(new Finding(
                 explanation.cause(), subject + ", because " + explanation.because() + ".", peer, address, null));
     }
 
+    private static String detail(ConnectionFailure failure) {
+        return " (" + Sentences.shortened(failure.text()) + ")";
+    }
+
     private static Explanation explain(ConnectionFailure failure, boolean isServer) {
-        String detail = " (" + Sentences.shortened(failure.text()) + ")";
+        String detail = detail(failure);
         Cause unreachable = isServer ? Cause.SERVER_UNREACHABLE : Cause.PORT_BLOCKED;
         return switch (failure.kind()) {
             case UNKNOWN_HOST ->

@@ -36,8 +36,7 @@ final class DiscoveryCheck {
                 new Finding(
                         Cause.DISCOVERY_FAILED,
                         "This peer cannot search the LAN, because no network interface is up and allowed.");
-            case FAILED ->
-                new Finding(Cause.DISCOVERY_FAILED, "This peer cannot search the LAN (" + lan.error() + ").");
+            case FAILED -> whyFailed(lan);
             case ON -> lan.census().neighbours() > 0 ? null : whyNobodyIsFound(facts);
         };
     }
@@ -80,8 +79,11 @@ final class DiscoveryCheck {
 
     private static @Nullable Finding whyDeaf(Facts facts) {
         LanStatus lan = facts.lan();
+        if (lan.state() == LanStatus.State.FAILED) {
+            return whyFailed(lan);
+        }
         boolean isDeaf = lan.state() == LanStatus.State.ON
-                && lan.networks().stream().noneMatch(Discovery.Network::hearsItself)
+                && LanStatus.decisive(lan.networks()).stream().noneMatch(Discovery.Network::hearsItself)
                 && !isFirstSearch(facts);
         return isDeaf
                 ? new Finding(
@@ -91,11 +93,22 @@ final class DiscoveryCheck {
                 : null;
     }
 
+    /** Discovery that has interfaces has opened its ports, so only sending can have failed. */
+    private static Finding whyFailed(LanStatus lan) {
+        return lan.networks().isEmpty()
+                ? new Finding(Cause.DISCOVERY_FAILED, "This peer cannot search the LAN (" + lan.error() + ").")
+                : new Finding(
+                        Cause.MULTICAST_BLOCKED,
+                        "Multicast is blocked on this device: it cannot send its announcement (" + lan.error() + ").");
+    }
+
     private static boolean isFirstSearch(Facts facts) {
         return !FIRST_SEARCH_MS.isReachedBy(facts.sync().runningMs());
     }
 
     private static String interfaces(Facts facts) {
-        return facts.lan().networks().stream().map(Discovery.Network::name).collect(Collectors.joining(", "));
+        return LanStatus.decisive(facts.lan().networks()).stream()
+                .map(Discovery.Network::name)
+                .collect(Collectors.joining(", "));
     }
 }
