@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.security.interfaces.ECPublicKey;
 import java.time.InstantSource;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +65,9 @@ public final class Login {
             Value.Struct body = body(exchange);
             device = peerKey(body);
             database = database(exchange, body);
+            if (device == null) {
+                throw LoginException.rejected("peerKey is missing, or is not a peer key");
+            }
             client = device + " at " + client;
             challenges.redeem(text(body, "challenge"), text(body, "signature"), device);
             Value.Struct response = credentials
@@ -142,11 +146,11 @@ public final class Login {
                 .collect(Collectors.joining())));
     }
 
-    private static PeerKey peerKey(Value.Struct body) throws LoginException {
+    private static @Nullable PeerKey peerKey(Value.Struct body) {
         try {
             return PeerKey.parse(text(body, "peerKey"));
-        } catch (IbidException | IllegalArgumentException e) {
-            throw LoginException.rejected("peerKey is missing, or is not a peer key");
+        } catch (IbidException | IllegalArgumentException invalid) {
+            return null;
         }
     }
 

@@ -895,7 +895,7 @@ components:
       type: object
       required: [error]
       properties:
-        error: {type: object, required: [description], properties: {description: {type: string}}}
+        error: {type: object, required: [description], properties: {description: {type: string}, code: {type: string, enum: [unknown-database]}}}
         clientInfo: *clientInfo
     Permissions:
       description: Whatever is not listed is denied.
