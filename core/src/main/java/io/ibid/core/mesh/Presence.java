@@ -242,12 +242,14 @@ public final class Presence implements SideChannel {
     /** Of several links to one peer, the graph shows the newest. */
     void removeNeighbour(ChannelLink link) {
         links.remove(link);
-        verifier.discard(link);
         String remaining = links.reversed().stream()
                 .filter(other -> other.peerKey().equals(link.peerKey()))
                 .map(ChannelLink::transport)
                 .findFirst()
                 .orElse(null);
+        if (remaining == null) {
+            verifier.discard(link.peerKey());
+        }
         roster.setNeighbour(link.peerKey(), remaining, clock.monotonicMs());
         onOwnChange();
     }

@@ -312,17 +312,25 @@ final class Roster {
     private Member member(Node node) {
         if (node.member == null) {
             PeerRecord record = node.record();
-            List<Connection> connections = new ArrayList<>(node.links.size() + 1);
-            node.links.forEach(other -> connections.add(record.connectionTo(other.key())));
-            String transport = neighbours.get(node.key());
-            if (transport != null) {
-                connections.add(new Connection(own, transport));
-            }
-            connections.sort(Comparator.comparing(Connection::peer));
-            node.member =
-                    new Member(node.key(), record.description(), record.hasServer(), connections, record.details());
+            node.member = new Member(
+                    node.key(), record.description(), record.hasServer(), confirmedConnections(node), record.details());
         }
         return node.member;
+    }
+
+    private List<Connection> confirmedConnections(Node node) {
+        PeerRecord record = node.record();
+        String transport = neighbours.get(node.key());
+        if (transport == null && node.links.size() == record.connections().size()) {
+            return record.connections();
+        }
+        List<Connection> connections = new ArrayList<>();
+        node.links.forEach(other -> connections.add(record.connectionTo(other.key())));
+        if (transport != null) {
+            connections.add(new Connection(own, transport));
+        }
+        connections.sort(Comparator.comparing(Connection::peer));
+        return connections;
     }
 
     /** The records of the peers that are reachable without passing a peer that is not included. */

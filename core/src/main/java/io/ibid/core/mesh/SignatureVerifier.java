@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Verifies received records off the loop, one batch at a time. Each link has a queue of its own and an equal share of every batch, and the
- * longest queue is shortened when all together are too large. So forged records neither displace nor delay those from other links. Loop only.
+ * Verifies received records off the loop, one batch at a time. Each neighbour has a queue of its own and an equal share of every batch, and the
+ * longest queue is shortened when all together are too large. So forged records neither displace nor delay those from other neighbours. Loop only.
  */
 final class SignatureVerifier {
     private static final Logger log = Logs.of(SignatureVerifier.class);
@@ -38,10 +38,15 @@ final class SignatureVerifier {
         void onBatchEnded();
     }
 
-    /** The latest unverified record of each owner from one link, in the order of arrival. */
+    /** The latest unverified record of each owner from one neighbour, in the order of arrival. */
     private final class Queue {
         private final SequencedMap<PeerKey, SignedRecord> records = new LinkedHashMap<>();
+        private final ChannelLink source;
         private long bytes;
+
+        Queue(ChannelLink source) {
+            this.source = source;
+        }
 
         void add(SignedRecord record) {
             SignedRecord replaced = records.put(record.record().owner(), record);
@@ -78,7 +83,7 @@ final class SignatureVerifier {
     private final Offload offload;
     private final Host host;
     /** No queue is empty. */
-    private final Map<ChannelLink, Queue> queues = new LinkedHashMap<>();
+    private final Map<PeerKey, Queue> queues = new LinkedHashMap<>();
 
     private List<PeerKey> authorities = List.of();
     private long totalBytes;
@@ -100,7 +105,7 @@ final class SignatureVerifier {
     }
 
     void add(ChannelLink source, SignedRecord record) {
-        queues.computeIfAbsent(source, link -> new Queue()).add(record);
+        queues.computeIfAbsent(source.peerKey(), neighbour -> new Queue(source)).add(record);
         while (ChannelThreshold.PRESENCE_UNVERIFIED_BYTES.isExceededBy(totalBytes)) {
             Collections.max(queues.values(), Comparator.comparingLong(queue -> queue.bytes))
                     .removeFirst();
@@ -108,9 +113,9 @@ final class SignatureVerifier {
         }
     }
 
-    /** Drops what a closed link has sent. Its successor starts with a full exchange. */
-    void discard(ChannelLink source) {
-        Queue queue = queues.remove(source);
+    /** Drops what a former neighbour has sent. Its next link starts with a full exchange. */
+    void discard(PeerKey neighbour) {
+        Queue queue = queues.remove(neighbour);
         totalBytes -= queue == null ? 0 : queue.bytes;
     }
 
@@ -133,16 +138,16 @@ final class SignatureVerifier {
         });
     }
 
-    /** Takes records from all links in turn. Most records arrive on several links, and are verified once. */
+    /** Takes records from all neighbours in turn. Most records arrive on several links, and are verified once. */
     private List<Check> takeBatch() {
         List<Check> batch = new ArrayList<>();
         Map<PeerKey, SignedRecord> taken = new LinkedHashMap<>();
         while (!queues.isEmpty() && !ChannelThreshold.PRESENCE_VERIFIED_RECORDS.isReachedBy(batch.size())) {
-            queues.forEach((source, queue) -> {
+            queues.values().forEach(queue -> {
                 SignedRecord signed = queue.removeFirst();
                 PeerKey owner = signed.record().owner();
                 if (host.isNews(owner, signed.record().version()) && !signed.isSame(taken.put(owner, signed))) {
-                    batch.add(new Check(source, signed, host.verifiedIdentity(owner)));
+                    batch.add(new Check(queue.source, signed, host.verifiedIdentity(owner)));
                 }
             });
             queues.values().removeIf(queue -> queue.records.isEmpty());

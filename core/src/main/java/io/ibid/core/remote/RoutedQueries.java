@@ -9,7 +9,6 @@ import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.route.Tunnels;
 import io.ibid.core.threshold.RouteThreshold;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges the requester by
@@ -33,34 +32,21 @@ public final class RoutedQueries {
     /** As {@link RemoteQueries#send}. */
     public Runnable send(
             PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
-        Request outgoing = new Request();
-        tunnels.open(to, outgoing::attach, reason -> done.accept(RemoteQueryPeer.failure(reason)));
-        return outgoing.send(request, limits, done);
-    }
-
-    private final class Request {
-        private @Nullable Session session;
-
-        Tunnel.Handler attach(Tunnel tunnel) {
-            session = new Session(tunnel, false, () -> {});
-            return session;
+        Session session;
+        try {
+            session = tunnels.open(to, tunnel -> new Session(tunnel, false, () -> {}));
+        } catch (IbidException noRoute) {
+            done.accept(RemoteQueryPeer.failure(String.valueOf(noRoute.getMessage())));
+            return () -> {};
         }
-
-        /** Closing the tunnel cancels the request at the device. */
-        Runnable send(RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
-            Session opened = session;
-            if (opened == null) {
-                return () -> {};
-            }
-            Runnable cancel = opened.peer.send(request, limits, response -> {
-                opened.tunnel.close();
-                done.accept(response);
-            });
-            return () -> {
-                opened.tunnel.close();
-                cancel.run();
-            };
-        }
+        Runnable cancel = session.peer.send(request, limits, response -> {
+            session.tunnel.close();
+            done.accept(response);
+        });
+        return () -> {
+            session.tunnel.close(); // which cancels the request at the device
+            cancel.run();
+        };
     }
 
     private Tunnel.Handler accept(Tunnel tunnel, Grant requester) {

@@ -6,6 +6,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,21 +38,19 @@ public final class Circuits implements SideChannel {
         this.acceptor = acceptor;
     }
 
-    /**
-     * Opens a circuit, or reports why that is impossible.
-     *
-     * @param path begins with a neighbour, and ends with the destination
-     */
-    void open(List<PeerKey> path, Consumer<Leg> opened, Consumer<CircuitEnd> failed) {
-        PeerKey next = path.getFirst();
-        CircuitPeer peer = newestLinkTo(next);
+    /** Why no circuit can be opened through this neighbour; null if one can. */
+    @Nullable
+    CircuitEnd obstacleTo(PeerKey neighbour) {
+        CircuitPeer peer = newestLinkTo(neighbour);
         if (peer == null) {
-            failed.accept(new CircuitEnd(CircuitEnd.Cause.NO_LINK, next));
-        } else if (!peer.link().supportsRouting()) {
-            failed.accept(new CircuitEnd(CircuitEnd.Cause.UNSUPPORTED, next));
-        } else {
-            opened.accept(peer.open(path.subList(1, path.size())));
+            return new CircuitEnd(CircuitEnd.Cause.NO_LINK, neighbour);
         }
+        return peer.link().supportsRouting() ? null : new CircuitEnd(CircuitEnd.Cause.UNSUPPORTED, neighbour);
+    }
+
+    /** @param path begins with a neighbour to which there is no {@link #obstacleTo obstacle}, and ends with the destination */
+    Leg open(List<PeerKey> path) {
+        return Objects.requireNonNull(newestLinkTo(path.getFirst())).open(path.subList(1, path.size()));
     }
 
     private @Nullable CircuitPeer newestLinkTo(PeerKey device) {
@@ -65,7 +64,7 @@ public final class Circuits implements SideChannel {
 
     void onOpened(Leg leg, List<PeerKey> onward) {
         if (!isServer && !onward.isEmpty()) {
-            open(onward, next -> splice(leg, next), leg::close);
+            relay(leg, onward);
         } else if (!isServer && acceptor != null) {
             acceptor.accept(leg);
         } else {
@@ -73,9 +72,15 @@ public final class Circuits implements SideChannel {
         }
     }
 
-    private static void splice(Leg one, Leg other) {
-        one.setListener(new Forwarder(other));
-        other.setListener(new Forwarder(one));
+    private void relay(Leg leg, List<PeerKey> onward) {
+        CircuitEnd obstacle = obstacleTo(onward.getFirst());
+        if (obstacle != null) {
+            leg.close(obstacle);
+            return;
+        }
+        Leg next = open(onward);
+        leg.setListener(new Forwarder(next));
+        next.setListener(new Forwarder(leg));
     }
 
     /** Listens to one leg of a relay, and acts on the other. */

@@ -11,7 +11,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PresenceGraph;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,26 +64,25 @@ public final class Tunnels {
     }
 
     /**
-     * Opens a tunnel. Exactly one of the callbacks is called, within this call.
+     * Opens a tunnel, which takes frames at once, and returns its handler.
      *
-     * @param opened gets the tunnel, which takes frames once this call has returned, and returns its handler
-     * @param failed gets the reason why there is no route
+     * @throws IbidException with the reason, if there is no route
      */
-    public void open(PeerKey destination, Function<Tunnel, Tunnel.Handler> opened, Consumer<String> failed) {
+    public <H extends Tunnel.Handler> H open(PeerKey destination, Function<Tunnel, H> newHandler) {
         TunnelSecurity tls = Objects.requireNonNull(security, "tunnels were not started");
         Routes current = routes();
         List<PeerKey> path = current.to(destination);
         if (path.isEmpty()) {
-            failed.accept(current.whyNoRouteTo(destination));
-            return;
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, current.whyNoRouteTo(destination));
         }
-        circuits.open(
-                path,
-                leg -> {
-                    Tunnel tunnel = new Tunnel(this, leg, () -> tls.connect(destination));
-                    tunnel.connect(opened.apply(tunnel));
-                },
-                end -> failed.accept(end.description()));
+        CircuitEnd obstacle = circuits.obstacleTo(path.getFirst());
+        if (obstacle != null) {
+            throw new IbidException(ErrorCode.QUERY_EXECUTION, obstacle.description());
+        }
+        Tunnel tunnel = new Tunnel(this, circuits.open(path), () -> tls.connect(destination));
+        H handler = newHandler.apply(tunnel);
+        tunnel.connect(handler);
+        return handler;
     }
 
     @SuppressWarnings("ReferenceEquality") // comparing two graphs costs as much as routing
