@@ -57,6 +57,20 @@ class LazyLinksTest extends SessionScene {
         assertThat(brought()).isEqualTo(60);
     }
 
+    @Test
+    void the_digests_of_a_burst_share_a_unit() {
+        triangle();
+        for (int i = 0; i < 20; i++) {
+            String id = "burst-" + i;
+            lab.write(device, t -> Lab.insert(t, "cars", id, "text", "x"));
+            lab.run(10);
+        }
+        lab.run(200);
+        assertThat(brought()).isEqualTo(40);
+        // Two links carry a unit for each change, and the two directions of the third about one in 100 ms.
+        assertThat(lab.labels()).filteredOn("ACK"::equals).hasSizeBetween(40, 50);
+    }
+
     /** A ring, and a chord for every second one. */
     @Test
     void in_a_mesh_of_twenty_too() {

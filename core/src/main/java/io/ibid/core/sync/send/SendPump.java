@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * CUT reads the last documents and the CUT's commit from the same snapshot.
  *
  * <p>Nothing is debounced: the first change after a pause leaves at once. While a CUT is unanswered, changes are batched, so a peer with a
- * slow disk gets larger units. When the batch window ends before the answer, they are sent for the peer to stage. Loop only.
+ * slow disk gets larger units. When the batch window ends before the answer, they are sent for the peer to stage. Digests are batched
+ * even without a CUT in flight, because the peer normally has their changes from another sender. Loop only.
  */
 final class SendPump {
     private enum State {
@@ -168,6 +169,9 @@ final class SendPump {
         long windowMs = Math.max(
                 context.host().config().batchWindowMs(), session.profile().batchWindowMs());
         long batchMs = unit.batchDelayMs(windowMs, context.nowMs());
+        if (lanes.live().stream().isLazy() && !lanes.hasBackfill()) {
+            batchMs = Math.max(batchMs, unit.digestDelayMs(context.nowMs()));
+        }
         boolean isBatching = batchMs > 0;
         boolean areRetainedOffered = !isBatching && retained.offerNext(snapshot);
         if (isBatching) {

@@ -21,6 +21,8 @@ import java.util.TreeMap;
  * </pre>
  */
 final class SendUnit {
+    private static final long DIGEST_WINDOW_MS = 100;
+
     private enum Phase implements CheckedPhase<Phase> {
         /** Every CUT was acknowledged. */
         OPEN,
@@ -188,6 +190,11 @@ final class SendUnit {
     /** How much longer the live lane batches changes; 0 or less if it may send now. */
     long batchDelayMs(long windowMs, long nowMs) {
         return isAwaitingAnswer() ? lastCutAtMs + windowMs - nowMs : 0;
+    }
+
+    /** How much longer a lazy live lane collects digests, so that many share one CUT and one ACK. A response to NEED does not wait. */
+    long digestDelayMs(long nowMs) {
+        return phase == Phase.RESENDING ? 0 : lastCutAtMs + DIGEST_WINDOW_MS - nowMs;
     }
 
     /** How much longer the CUT of an empty unit waits; 0 if it is due. It waits longer if all new commits came from the remote peer. */

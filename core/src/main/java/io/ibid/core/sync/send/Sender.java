@@ -340,6 +340,7 @@ public final class Sender {
     public void on(Message.Mode mode) {
         requireResumed(mode);
         lanes.live().stream().on(mode);
+        pump.wake();
     }
 
     public void on(Message.Credit credit) {
