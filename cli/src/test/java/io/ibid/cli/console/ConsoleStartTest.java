@@ -2,21 +2,29 @@ package io.ibid.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.Launched;
 import io.ibid.cli.Programs;
 import io.ibid.cli.processes.Child;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the code of the first visit from the page, and runs it. */
 @InBrowser
 class ConsoleStartTest {
+    private static final String TOKEN = "the-token-of-ann";
+
     @TempDir
     private Path folder;
 
@@ -65,6 +73,41 @@ class ConsoleStartTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void with_a_provider_the_program_logs_in_with_its_token(ConsoleBrowser browser) throws Exception {
+        HttpServer webhook = HttpServer.create(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", ConsoleStartTest::decideLogin);
+        webhook.start();
+        String origin = "http://127.0.0.1:" + webhook.getAddress().getPort();
+        String options = "serve --http 127.0.0.1:0 --peer 127.0.0.1:0 --dev-token other --auth-webhook staff=" + origin;
+        try (Child process = Site.start(folder, options.split(" "))) {
+            Site site = Site.of(process);
+            browser.open(site, "/admin/providers");
+            browser.awaitText(origin);
+            browser.assertAccessible();
+
+            browser.press("Connect");
+            browser.choose("Login provider", "staff");
+            browser.awaitText("a token that the provider staff accepts");
+            runJavaProgram(browser, site);
+            browser.leavePage();
+        } finally {
+            webhook.stop(0);
+        }
+    }
+
+    private static void decideLogin(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("""
+                    {"authenticated": %s, "userID": "ann", "expirationSeconds": 3600,
+                     "permissions": {"read": {"everything": true}, "write": {"everything": true}}}
+                    """.formatted(request.contains(TOKEN)).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     private void runJavaProgram(ConsoleBrowser browser, Site site) throws IOException, InterruptedException {
         Files.writeString(folder.resolve("Hello.java"), code(browser, "Hello.java"));
         String ibid = "ibid() { [ \"$1\" = classpath ] && echo \"$IBID_CLASS_PATH\"; }; exec ";
@@ -101,6 +144,7 @@ class ConsoleStartTest {
         Map<String, String> environment = builder.environment();
         environment.putAll(variables);
         environment.put("IBID_LAN_INTERFACES", "none");
+        environment.put("TOKEN", TOKEN);
         environment.put("no_proxy", "127.0.0.1");
         environment.put(
                 "PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + environment.get("PATH"));

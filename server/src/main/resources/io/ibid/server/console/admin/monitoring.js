@@ -89,7 +89,7 @@ function Dashboard({ latest: { values }, points, seconds }) {
     html`<${Notice} tone="danger" title="This database is read-only">Its storage has failed, for example on a full disk. Remove the cause and restart.<//>`}
     <div class="stats">
       <${Stat} label="Connected devices" value=${formatCount(values.sync_sessions)} detail="${formatCount(values.sync_unacknowledged_documents)} changes in flight" />
-      <${Stat} label="Statements since the start" value=${formatCount(values.statements_total)} detail="${formatCount(values.statements_failed_total)} failed" />
+      <${Stat} label="Statements run" value=${formatCount(values.statements_total)} detail="${formatCount(values.statements_failed_total)} failed" />
       <${Stat} label="Disk used" value=${formatBytes(values.disk_used_bytes)} detail="${formatBytes(values.disk_free_bytes)} free" />
       <${Stat} label="Attachments" value=${formatCount(values.attachments)} detail=${formatBytes(values.attachments_bytes)} />
     </div>

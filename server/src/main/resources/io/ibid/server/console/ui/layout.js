@@ -1,3 +1,4 @@
+import { useEffect, useRef } from 'preact/hooks';
 import { classes, html } from '../html.js';
 import { Icon } from './icon.js';
 
@@ -34,10 +35,15 @@ export function SplitView({ label, side, children }) {
   return html`<div class="split"><nav class="side" aria-label=${label}>${side}</nav>${children}</div>`;
 }
 
-/** A link in a side pane, with `detail` at its end. */
+/** A link in a side pane, with `detail` at its end. On a narrow screen the pane scrolls sideways, and centres the current link. */
 export function SideLink({ href, icon, current, detail, children }) {
+  const link = useRef();
+  useEffect(() => {
+    const pane = link.current.closest('.side');
+    if (current && pane) pane.scrollLeft += link.current.getBoundingClientRect().x - (pane.clientWidth - link.current.offsetWidth) / 2;
+  }, [current]);
   return html`
-    <a class="side-link" href=${href} aria-current=${current ? 'page' : undefined}>
+    <a ref=${link} class="side-link" href=${href} aria-current=${current ? 'page' : undefined}>
       ${icon && html`<${Icon} name=${icon} />`}<span class="truncate">${children}</span>
       ${detail !== undefined && html`<span class="detail">${detail}</span>`}
     </a>
