@@ -101,7 +101,8 @@ class ConsoleStartTest {
         try (exchange) {
             String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write("""
+            exchange.getResponseBody()
+                    .write("""
                     {"authenticated": %s, "userID": "ann", "expirationSeconds": 3600,
                      "permissions": {"read": {"everything": true}, "write": {"everything": true}}}
                     """.formatted(request.contains(TOKEN)).getBytes(StandardCharsets.UTF_8));

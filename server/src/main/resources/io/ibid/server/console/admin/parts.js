@@ -15,13 +15,13 @@ export function Age({ time }) {
 }
 
 /** A row's button that asks before it removes something. It takes the options of `confirm`, and the toast `done`. */
-export function RemoveButton({ label, disabled, done, onRemoved, ...question }) {
-  async function ask() {
-    if (!(await confirm(question))) return;
+export function RemoveButton({ label, disabled, done, onConfirm, onRemoved, ...question }) {
+  async function remove() {
+    await onConfirm();
     toast(done);
     onRemoved();
   }
-  return html`<${Button} kind="ghost" small icon="trash" label=${label} disabled=${disabled} onClick=${ask} />`;
+  return html`<${Button} kind="ghost" small icon="trash" label=${label} disabled=${disabled} onClick=${() => confirm({ ...question, onConfirm: remove })} />`;
 }
 
 /** Parses what was typed into a field, with an error that names the field. */

@@ -44,14 +44,13 @@ function EditSetting({ setting, onChanged, onClose }) {
 function Actions({ setting, onEdit, onChanged }) {
   if (setting.effect === 'start') return html`<${Badge} title="Set it with --parameter ${setting.name}=VALUE">Set at start<//>`;
   if (setting.effect === 'none') return html`<${Badge} title="It is accepted so that programs for Ditto can set it">No effect<//>`;
-  async function reset() {
-    const isReset = await confirm({
+  function reset() {
+    confirm({
       title: `Reset ${setting.name}?`,
       message: `The value ${stringify(setting.value)} gives way to that of the configuration, or else to the default ${stringify(setting.default)}.`,
       action: 'Reset',
-      onConfirm: () => execute(`ALTER SYSTEM RESET ${quote(setting.name)}`),
+      onConfirm: () => execute(`ALTER SYSTEM RESET ${quote(setting.name)}`).then(onChanged),
     });
-    if (isReset) onChanged();
   }
   return html`
     ${isChanged(setting) && html`<${Button} kind="ghost" small icon="refresh" label="Reset ${setting.name}" onClick=${reset} />`}

@@ -38,14 +38,14 @@ export function Dialog({ title, kind, footer, onClose, onSubmit, children }) {
   `;
 }
 
-/** A dialog whose button, named `action`, awaits `onSubmit`. It closes when that succeeds, and otherwise shows the error. */
+/** A dialog whose button, named `action`, awaits `onSubmit`. It closes when that succeeds, and otherwise shows the error. Closing it does not stop the act. */
 export function FormDialog({ action, danger, disabled, onSubmit, onClose, children, ...dialog }) {
   const submit = useAction(async () => {
     await onSubmit();
     onClose();
   });
   const footer = html`
-    <${Button} onClick=${onClose}>Cancel<//>
+    <${Button} onClick=${onClose}>${submit.isBusy ? 'Hide' : 'Cancel'}<//>
     <${Button} type="submit" kind=${danger ? 'danger' : 'primary'} busy=${submit.isBusy} disabled=${disabled}>${action}<//>
   `;
   return html`
@@ -73,7 +73,7 @@ function Confirmation({ title, message, action, typed, onConfirm, resolve }) {
   }
   function close() {
     resolve(false); // has no effect after `submit`
-    question.set(null);
+    if (question.get()?.resolve === resolve) question.set(null);
   }
   return html`
     <${FormDialog} title=${title} action=${action} danger disabled=${typed !== undefined && text !== typed} onSubmit=${submit} onClose=${close}>
