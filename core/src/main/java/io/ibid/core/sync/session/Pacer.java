@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class Pacer {
     private static final long INITIAL_WINDOW_BYTES = 4 << 10;
     private static final long MIN_WINDOW_BYTES = 2 << 10;
-    private static final int MIN_PIECE_BYTES = 512;
+
+    /** About one TCP segment. Smaller pieces would spend more than 3% on their headers. */
+    private static final int MIN_PIECE_BYTES = 1_440;
+
     private static final int PROBES_PER_WINDOW = 4;
     private static final long MAX_PROBE_DISTANCE_BYTES = 256 << 10;
 
