@@ -47,7 +47,7 @@ final class PeerCommand implements Callable<Integer> {
             names = "--connect",
             paramLabel = "HOST:PORT|URL",
             description =
-                    "A peer's address or a server's URL (http, https, ws, wss) to connect to, retrying until it responds. Repeatable.")
+                    "A peer's address, or the URL of a server or peer (http, https, ws, wss), to connect to, retrying until it responds. Repeatable.")
     private List<String> connect = List.of();
 
     @Mixin
