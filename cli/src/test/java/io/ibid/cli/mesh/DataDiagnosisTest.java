@@ -8,8 +8,10 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,20 @@ class DataDiagnosisTest {
         gateway.subscribe(CARS).awaitHealthy(2);
         till.awaitHealthy(1);
         server.awaitHealthy(1);
+    }
+
+    @Test
+    void an_app_can_observe_the_findings() {
+        Member till = scene.peer("till").start();
+        AtomicInteger findings = new AtomicInteger(-1);
+        till.database.observe(
+                "SELECT * FROM system:sync_diagnosis",
+                Value.Struct.EMPTY,
+                ExecuteOptions.FLEXIBLE,
+                result -> findings.set(result.rest().size()));
+        Scene.await(findings::get, count -> count == 1);
+        till.subscribe(CARS);
+        Scene.await(findings::get, count -> count == 0);
     }
 
     @Test

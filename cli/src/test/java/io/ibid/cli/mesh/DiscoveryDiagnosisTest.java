@@ -10,6 +10,7 @@ import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.transport.SharedKey;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,23 @@ class DiscoveryDiagnosisTest {
 
         bar.database.sync().setSyncGroup(0);
         bar.awaitCauses();
+    }
+
+    @Test
+    @Tag("long")
+    void a_mesh_of_eight_has_no_finding_also_after_one_has_left() {
+        List<Member> peers = IntStream.range(0, 8)
+                .mapToObj(i -> scene.lanPeer("till-" + i, key, "demo", 0))
+                .toList();
+        peers.forEach(peer -> peer.execute("INSERT INTO cars DOCUMENTS ({'colour': 'blue'})"));
+        peers.forEach(peer -> peer.awaitCars(8));
+        peers.forEach(Member::awaitCauses);
+
+        peers.getFirst().database.close();
+        for (Member peer : peers.subList(1, 8)) {
+            Scene.await(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
+            peer.awaitCauses();
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Presence;
+import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RoutedQueries;
 import io.ibid.core.revocation.Revocations;
@@ -121,6 +122,10 @@ public final class Database {
                 () -> MeshTopology.of(presence.graph()),
                 ActiveSettings.ofChooser(parameters.current()));
         presence.whenChanged(chooser::meshChanged);
+        presence.whenChanged(() -> {
+            PresenceGraph graph = presence.graph();
+            sync.onMeshChanged(peer -> graph.member(peer) != null);
+        });
         if (!config.sync().isServer()) {
             announceTopics();
         }

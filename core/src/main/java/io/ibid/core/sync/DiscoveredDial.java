@@ -43,7 +43,7 @@ final class DiscoveredDial {
     /** The address that answered first. */
     private @Nullable String winner;
 
-    /** The most telling failure so far: that of an address where somebody answered, or else the first. */
+    /** The most telling failure so far: that of an address where somebody answered, or else the first of one that resolved. */
     private @Nullable ConnectionFailure failure;
 
     /** Whether this peer has closed the link, because the chooser no longer wanted it. */
@@ -104,7 +104,9 @@ final class DiscoveredDial {
             return;
         }
         pending--;
-        if (failure == null || (failure.isUnreachable() && !cause.isUnreachable())) {
+        if (failure == null
+                || failure.kind() == ConnectionFailure.Kind.UNKNOWN_HOST
+                || (failure.isUnreachable() && !cause.isUnreachable())) {
             failure = cause;
         }
         if (!untried.isEmpty()) {

@@ -10,6 +10,7 @@ import io.ibid.core.sync.status.Rejection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ final class RecentRejections {
 
     /** By the peer's key, or by its host if the key is unknown; oldest first. */
     private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+
+    private Predicate<PeerKey> mesh = peer -> false;
 
     RecentRejections(Clock clock) {
         this.clock = clock;
@@ -41,6 +44,18 @@ final class RecentRejections {
     void onAdmitted(String address, PeerKey peer) {
         entries.remove(peer.toString());
         entries.remove(host(address));
+    }
+
+    /** A peer that found no room here is content with a link to another, so this forgets it once it is, or has just been, in the mesh. */
+    void onMeshChanged(Predicate<PeerKey> isInMesh) {
+        Predicate<PeerKey> wasInMesh = mesh;
+        mesh = isInMesh;
+        entries.values().removeIf(entry -> {
+            PeerKey peer = entry.rejection().peer();
+            return peer != null
+                    && entry.rejection().failure().kind() == ConnectionFailure.Kind.AT_CAPACITY
+                    && (wasInMesh.test(peer) || isInMesh.test(peer));
+        });
     }
 
     List<Rejection> list() {

@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -163,6 +164,11 @@ public final class SyncEngine {
     /** The links to discovered peers, for the connection chooser. */
     public MeshLinks meshLinks() {
         return sessions.discovered();
+    }
+
+    /** Presence has a new graph. */
+    public void onMeshChanged(Predicate<PeerKey> isInMesh) {
+        sessions.rejections().onMeshChanged(isInMesh);
     }
 
     // ---- settings
