@@ -6,6 +6,7 @@ import io.ibid.bench.sdk.SdkBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
 import io.ibid.bench.sync.SyncBenchmarks;
+import io.ibid.bench.wire.MeshBenchmarks;
 import io.ibid.bench.wire.WireBenchmarks;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -59,6 +60,7 @@ public final class Bench {
         List<Benchmark> rows = new ArrayList<>(StoreBenchmarks.all());
         rows.addAll(SyncBenchmarks.all());
         rows.addAll(WireBenchmarks.all());
+        rows.addAll(MeshBenchmarks.all());
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(SdkBenchmarks.all());

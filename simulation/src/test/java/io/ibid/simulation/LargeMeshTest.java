@@ -24,13 +24,13 @@ class LargeMeshTest {
 
     @Test
     @Tag("slow")
-    void four_hundred_radios_are_at_most_a_third_farther_apart_than_their_range_forces() {
+    void four_hundred_radios_with_a_short_range_form_one_mesh() {
         radios(400, 14, 19);
     }
 
     @Test
     @Tag("long")
-    void a_thousand_radios_are_at_most_a_third_farther_apart_than_their_range_forces() {
+    void a_thousand_radios_with_a_short_range_form_one_mesh() {
         radios(1_000, 23, 30);
     }
 

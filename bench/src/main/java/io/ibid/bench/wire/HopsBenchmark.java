@@ -13,6 +13,8 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -22,42 +24,53 @@ import org.jspecify.annotations.Nullable;
  * One update at the end of a chain of peers, in memory: from the call of the statement until the observer at the other end has it, half of
  * them sooner.
  *
+ * @param fewestHops each distance from this one on gets a row, with the distance after its name; the longest has the plain name
  * @param hops links of the chain
  * @param updates of a round
  */
-record HopsBenchmark(String name, int hops, int updates) implements Benchmark {
-    private static final double MILLIS_MAX = 30;
+record HopsBenchmark(String name, int fewestHops, int hops, int updates) implements Benchmark {
+    private static final double MILLIS_PER_HOP_MAX = 6;
     private static final long PAUSE_MS = 30;
+
+    /** What one observer has seen, and how long each update took to reach it. */
+    private record Station(BlockingQueue<Long> seen, List<Double> millis) {}
 
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
-        List<Double> ofAll = new ArrayList<>();
-        List<Double> ofOne = new ArrayList<>();
+        SortedMap<Integer, Station> byDistance = new TreeMap<>();
+        List<Observer> watches = new ArrayList<>();
         try (Peers peers = new Peers()) {
-            OpenDatabase author = peers.open();
-            List<OpenDatabase> chain = new ArrayList<>(List.of(author));
-            for (int i = 0; i < hops; i++) {
-                chain.add(peers.open(chain.getLast()));
+            List<OpenDatabase> chain = peers.chain(hops + 1);
+            Peers.fill(chain.getFirst(), 0, 1);
+            for (int distance = 1; distance <= hops; distance = Math.max(distance + 1, fewestHops)) {
+                Station station = new Station(new LinkedBlockingQueue<>(), new ArrayList<>());
+                byDistance.put(distance, station);
+                watches.add(watch(chain.get(distance), station.seen()));
             }
-            Peers.fill(author, 0, 1);
-            BlockingQueue<Long> atNext = new LinkedBlockingQueue<>();
-            BlockingQueue<Long> atEnd = new LinkedBlockingQueue<>();
-            List<Observer> watches = List.of(watch(chain.get(1), atNext), watch(chain.getLast(), atEnd));
-            try {
-                Peers.await("the document", () -> Peers.count(chain.getLast()) == 1);
-                for (int i = 1; i <= settings.rounds() * updates; i++) {
-                    Thread.sleep(PAUSE_MS);
-                    long start = System.nanoTime();
-                    Peers.execute(author, "UPDATE c SET number = " + -i + " WHERE TRUE", Value.Struct.EMPTY);
-                    ofOne.add((arrival(atNext, -i) - start) / 1e6);
-                    ofAll.add((arrival(atEnd, -i) - start) / 1e6);
+            Peers.await("the document", () -> Peers.count(chain.getLast()) == 1);
+            for (int i = 1; i <= settings.rounds() * updates; i++) {
+                Thread.sleep(PAUSE_MS);
+                long start = System.nanoTime();
+                Peers.execute(chain.getFirst(), "UPDATE c SET number = " + -i + " WHERE TRUE", Value.Struct.EMPTY);
+                for (Station station : byDistance.values()) {
+                    station.millis().add((arrival(station.seen(), -i) - start) / 1e6);
                 }
-            } finally {
-                watches.forEach(Observer::close);
             }
+            watches.forEach(Observer::close);
         }
-        double one = median(ofOne);
-        return List.of(Figure.of(name, "one-hop", List.of(median(ofAll)), one, "ms", Better.LOWER, MILLIS_MAX));
+        double one = median(byDistance.firstEntry().getValue().millis());
+        List<Measurement> rows = new ArrayList<>();
+        byDistance
+                .tailMap(fewestHops)
+                .forEach((distance, station) -> rows.add(Figure.of(
+                        distance == hops ? name : name + "-" + distance,
+                        "one-hop",
+                        List.of(median(station.millis())),
+                        one,
+                        "ms",
+                        Better.LOWER,
+                        distance * MILLIS_PER_HOP_MAX)));
+        return rows;
     }
 
     private static double median(List<Double> values) {

@@ -9,7 +9,7 @@ public final class WireBenchmarks {
 
     public static List<Benchmark> all() {
         return List.of(
-                new HopsBenchmark("sync/five-hops", 5, 50),
+                new HopsBenchmark("sync/five-hops", 5, 5, 50),
                 new SustainedBenchmark("sync/sustained-updates", 4, 5),
                 new CrowdBenchmark("sync/hundred-peers", 100, 200),
                 new OneFieldBenchmark("wire/one-field", 20),

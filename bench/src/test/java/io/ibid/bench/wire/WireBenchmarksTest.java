@@ -65,7 +65,7 @@ class WireBenchmarksTest {
 
     @Test
     void more_hops_take_longer_than_one() throws Exception {
-        assertThat(new HopsBenchmark("wire/test", 3, 10)
+        assertThat(new HopsBenchmark("wire/test", 3, 3, 10)
                         .run(settings())
                         .getFirst()
                         .ratio())
@@ -96,6 +96,23 @@ class WireBenchmarksTest {
     void updates_go_through_one_link_and_documents_to_a_crowd() throws Exception {
         assertThat(value(new SustainedBenchmark("wire/test", 2, 1))).isGreaterThan(50);
         assertThat(value(new CrowdBenchmark("wire/test", 3, 20))).isGreaterThan(20);
+    }
+
+    @Test
+    void the_mesh_rows_have_the_names_that_scripts_ask_for() {
+        assertThat(MeshBenchmarks.all().stream().map(Benchmark::name))
+                .containsExactly("mesh/first-contact", "mesh/hops", "mesh/idle-bytes", "mesh/duplicates");
+    }
+
+    @Test
+    @Tag("long")
+    void a_mesh_is_found_and_costs_more_than_a_pair_or_a_chain() throws Exception {
+        assertThat(new FirstContactBenchmark("mesh/test").run(settings()))
+                .hasSize(2)
+                .allMatch(row -> row.value() > 0);
+        assertThat(value(new IdleBytesBenchmark("mesh/test", 6, 8_000))).isBetween(1.0, 100.0);
+        List<Measurement> duplicates = new DuplicatesBenchmark("mesh/test", 6, 20).run(settings());
+        assertThat(duplicates.getLast().ratio()).isGreaterThan(1);
     }
 
     private double value(Benchmark benchmark) throws IOException, InterruptedException {
