@@ -74,7 +74,7 @@ public final class DittoPresence {
                 Device.described(deviceName.get(), metadata.toJsonString()),
                 database.mesh().graph(),
                 database.sync().ownIdentityMetadata(),
-                database.sync()::identityMetadata);
+                database.sync().identityMetadata());
     }
 
     /**
