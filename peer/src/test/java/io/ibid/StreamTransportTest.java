@@ -7,6 +7,8 @@ import io.ibid.peer.transport.SharedKey;
 import io.ibid.transports.DittoLinkProfile;
 import io.ibid.transports.DittoStreamTransport;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,6 +111,25 @@ class StreamTransportTest {
         Ditto restarted = start("right", KEY, cable::right);
         await(() -> has(restarted, "SELECT * FROM notes WHERE _id = 'meanwhile'"));
         send(restarted, left, "back");
+    }
+
+    @Test
+    void a_pair_leaves_the_line_for_tcp_and_returns_to_it() throws Exception {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Ditto left = start("left", KEY, cable::left);
+        Ditto right = start("right", KEY, cable::right);
+        send(left, right, "by line");
+        left.updateTransportConfig(config ->
+                config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
+        right.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
+        await(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'tls'"));
+        send(left, right, "by TCP");
+        right.updateTransportConfig(config -> config.connect().setTcpServers(List.of()));
+        await(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'bluetooth'"));
+        send(left, right, "by line again");
     }
 
     @Test
