@@ -13,6 +13,7 @@ import static io.ibid.simulation.MeshLab.set;
 import static io.ibid.simulation.MeshLab.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.mesh.CandidateStatus;
@@ -21,6 +22,7 @@ import io.ibid.core.mesh.Neighbor;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.Route;
+import io.ibid.simulation.network.SimulatedNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -181,6 +183,48 @@ class ConnectionRuleTest {
         MeshShape shape = mesh.shape(peers);
         mesh.assertDocumentsArrive(peers, peers);
         assertThat(mesh.shape(peers)).isEqualTo(shape);
+    }
+
+    @Test
+    void a_dial_that_is_pending_when_the_lan_is_turned_off_leaves_no_link() {
+        List<SimulatedPeer> pair = mesh.peers(2);
+        SimulatedPeer dialer = pair.getFirst();
+        report(dialer, radio(pair.getLast()));
+        lab.run(20);
+        report(dialer);
+        database(dialer).chooser().disconnectAll("the LAN is off");
+        lab.run(1_000);
+        assertThat(mesh.shape(pair).islands()).isEqualTo(2);
+    }
+
+    @Test
+    void a_peer_that_denies_the_connection_is_retried_with_backoff_and_holds_up_no_other() {
+        List<SimulatedPeer> peers = mesh.peers(3, EVERYTHING);
+        SimulatedPeer dialer = peers.get(0);
+        SimulatedPeer denying = peers.get(1);
+        List<Link> denied = new ArrayList<>();
+        lab.network.open(denying.address(), new SimulatedNetwork.Port() {
+            @Override
+            public boolean isUp() {
+                return true;
+            }
+
+            @Override
+            public Link.Handler accepted(Link link) {
+                denied.add(link);
+                link.close("denied");
+                return Lab.process(denying).accepted(link);
+            }
+        });
+        discover(dialer, peers.subList(1, 3));
+        lab.run(3_000);
+        assertThat(areLinked(dialer, peers.get(2))).isTrue();
+        lab.run(SETTLE_MS);
+        assertThat(denied).hasSizeBetween(6, 12);
+        assertThat(status(dialer).state()).isEqualTo(State.REJECTED);
+
+        lab.network.open(denying.address(), Lab.process(denying));
+        mesh.assertSettles(peers);
     }
 
     // ---- subscriptions

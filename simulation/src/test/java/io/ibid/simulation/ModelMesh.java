@@ -63,7 +63,7 @@ final class ModelMesh {
             List<Integer> running = running();
             Peer peer = peers.get(running.get(random.nextInt(running.size())));
             peer.isUp = false;
-            List.copyOf(peer.links.keySet()).forEach(other -> peer.close(peers.get(other), false));
+            peer.disconnectAll("stopped");
         }
     }
 
@@ -198,6 +198,11 @@ final class ModelMesh {
         @Override
         public void drop(PeerKey peer, String reason) {
             close(byKey.get(peer), true);
+        }
+
+        @Override
+        public void disconnectAll(String reason) {
+            List.copyOf(links.keySet()).forEach(other -> close(peers.get(other), false));
         }
 
         private void close(Peer other, boolean isDeclined) {

@@ -66,6 +66,9 @@ public final class ConnectionChooser {
     private SubscriptionSummary subscriptions = SubscriptionSummary.NONE;
     private @Nullable Wakeup wakeup;
 
+    /** Counts the calls of {@link #disconnectAll}, so that an attempt can tell whether it began before one. */
+    private long disconnections;
+
     /** The owner calls {@link #meshChanged} whenever the topology has changed. */
     public ConnectionChooser(
             PeerKey self,
@@ -137,11 +140,10 @@ public final class ConnectionChooser {
         meshChanged();
     }
 
-    /** Closes all discovered links. The rule opens new ones while it has candidates. */
+    /** Closes all discovered links, and those of pending dials when they connect. The rule opens new ones while it has candidates. */
     public void disconnectAll(String reason) {
-        links.neighbors().stream()
-                .filter(Neighbor::isDiscovered)
-                .forEach(neighbor -> links.drop(neighbor.key(), reason));
+        disconnections++;
+        links.disconnectAll(reason);
     }
 
     /** Costs nothing while this peer has neither candidates nor discovered links. */
@@ -284,6 +286,7 @@ public final class ConnectionChooser {
 
     private final class Attempt implements MeshLinks.DialListener {
         private final DiscoveredPeer peer;
+        private final long disconnectionsAtStart = disconnections;
 
         Attempt(DiscoveredPeer peer) {
             this.peer = peer;
@@ -295,6 +298,9 @@ public final class ConnectionChooser {
             boolean isProbe = peer.key() == null && !peer.candidate().isForced();
             peer.onIdentified(key, address, nowMs);
             meshChanged();
+            if (disconnections != disconnectionsAtStart) {
+                return false;
+            }
             return !isProbe
                     || new ConnectionRule(self, subscriptions, settings, links.neighbors(), topology.get(), nowMs)
                             .wantsLinkTo(key);

@@ -129,6 +129,7 @@ final class DiscoveredPeer {
     void resetBackoff(long nowMs) {
         failures = 0;
         lastFailure = null;
+        declinedUntilMs = Long.MIN_VALUE;
         if (phase instanceof Idle) {
             phase = new Idle(nowMs);
         }

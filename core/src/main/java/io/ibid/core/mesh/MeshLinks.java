@@ -25,8 +25,11 @@ public interface MeshLinks {
     /** Makes one attempt to connect. The listener is never called before this method returns. */
     void dial(Candidate candidate, DialListener listener);
 
-    /** Closes the discovered link to this peer, and tells the peer why. */
+    /** Closes the discovered link to this peer, and tells the peer that the mesh has no use for it. */
     void drop(PeerKey peer, String reason);
+
+    /** Closes all discovered links. Unlike {@link #drop}, this does not tell the peers to stay away. */
+    void disconnectAll(String reason);
 
     /** Follows one attempt to connect. */
     interface DialListener {

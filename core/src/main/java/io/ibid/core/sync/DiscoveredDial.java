@@ -119,7 +119,7 @@ final class DiscoveredDial {
     void onHello(Session session, RemotePeer remote) {
         if (winner != null && !listener.identified(remote.peerKey(), winner)) {
             isUnwanted = true;
-            session.fail(FaultCode.DUPLICATE, "other links of the mesh connect the two peers");
+            session.fail(FaultCode.DUPLICATE, "the peer no longer needs this link");
         }
     }
 

@@ -123,6 +123,13 @@ final class DiscoveredLinks implements MeshLinks {
                 .forEach(session -> session.fail(FaultCode.DUPLICATE, reason));
     }
 
+    @Override
+    public void disconnectAll(String reason) {
+        sessions.all().stream()
+                .filter(DiscoveredLinks::isDiscovered)
+                .forEach(session -> session.fail(FaultCode.STOPPING, reason));
+    }
+
     static boolean isDiscovered(Session session) {
         return session.origin() != Origin.CONFIGURED;
     }
