@@ -88,6 +88,19 @@ final class RemoteExecuteTest {
     }
 
     @Test
+    void peer_access_has_the_subscriptions_and_permissions_of_a_connected_device() throws Exception {
+        first.subscribe("SELECT * FROM cars WHERE color = 'red'", Value.Struct.EMPTY);
+        String query = "SELECT * FROM system:peer_access WHERE _id = '" + first.peerKey() + "'";
+        while (!server.execute(query).body().contains("cars")) {
+            Thread.sleep(10);
+        }
+
+        assertThat(server.execute(query).body())
+                .contains("\"is_local\":false", "\"read\":{\"everything\":true", "SELECT * FROM `cars` WHERE")
+                .doesNotContain("__small_peer_info");
+    }
+
+    @Test
     void a_device_answers_from_what_it_keeps_for_itself() throws Exception {
         Value.Struct envelope = ask(
                 "SYNC CONTEXT (PEERS WHERE peerKeyString = :peer) SELECT * FROM notes WHERE n = :n",

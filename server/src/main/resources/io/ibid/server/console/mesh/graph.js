@@ -59,13 +59,14 @@ export function Graph({ mesh, found, search, troubled, reload }) {
   const foundKeys = new Set(found.map((node) => node.peerKey));
   const animated = busiestLinks(mesh.links);
   const isDetailed = Math.max(mesh.nodes.size, mesh.links.length) <= MOST_DETAILED;
+  const isDimmed = (link) => !foundKeys.has(link.from) && !foundKeys.has(link.to);
   const endsOf = (link) => ({ from: places.get(link.from), to: places.get(link.to) });
   return html`
-    <div class=${classes('graph', !isDetailed && 'crowded')}>
+    <div class=${classes('graph', !isDetailed && 'crowded', search && 'searching')}>
       <div ref=${viewport} class="graph-viewport" role="group" aria-label="Graph of the mesh">
         <div class="graph-world">
           <svg class="graph-lines" aria-hidden="true">
-            ${mesh.links.map((link) => html`<${LinkLine} key=${link.id} link=${link} isAnimated=${animated.has(link)} ...${endsOf(link)} />`)}
+            ${mesh.links.map((link) => html`<${LinkLine} key=${link.id} link=${link} isAnimated=${animated.has(link)} isDimmed=${isDimmed(link)} ...${endsOf(link)} />`)}
           </svg>
           ${isDetailed &&
           mesh.links.map(

@@ -6,8 +6,8 @@ import { Badge } from '../ui/index.js';
 import { shortKey, totalRate } from './model.js';
 
 const TRANSPORTS = new Map([
-  ['tcp', { label: 'TCP', colour: 'var(--series-1)' }],
-  ['tls', { label: 'TLS', colour: 'var(--series-5)' }],
+  ['tcp', { label: 'TCP', colour: 'var(--series-5)' }],
+  ['tls', { label: 'TLS', colour: 'var(--series-1)' }],
   ['websocket', { label: 'WebSocket', colour: 'var(--series-2)' }],
   ['bluetooth', { label: 'Bluetooth', colour: 'var(--series-4)' }],
 ]);

@@ -1,10 +1,13 @@
 // Where the nodes stand. A node keeps its place once it has one, so the picture never moves under the reader. The layout is computed
-// at once and not animated: new nodes start in a tree around the local node, and a short force simulation then untangles them.
+// at once and not animated: new nodes start next to a neighbour, and a short force simulation then untangles them.
 import { forceCollide, forceLink, forceManyBody, forceSimulation } from 'd3-force';
+import { quadtree } from 'd3-quadtree';
 import { neighboursOf } from './model.js';
 
 const LINK_LENGTH = 250;
 const NODE_RADIUS = 96;
+const SPACING = 1.8 * NODE_RADIUS;
+const DISC_STEP = 1.4 * NODE_RADIUS;
 const TICKS = 60;
 /** More children than this fill a disc around their parent instead of a fan. */
 const MOST_IN_FAN = 8;
@@ -15,34 +18,52 @@ const MOST_UNUSED_PLACES = 200;
 
 /** @typedef {Map<string, {x: number, y: number}>} Places by peer key */
 
-/** Where one of a parent's children starts. A chain below the root hangs straight down, which keeps small meshes narrow. */
-function seat(parent, index, count) {
-  if (count === 1 && Math.sin(parent.angle) > 0) return { x: parent.x, y: parent.y + LINK_LENGTH, angle: DOWNWARDS };
-  const fanStep = parent.isRoot ? Math.min(1.45, (2 * Math.PI) / count) : Math.min(1, Math.PI / count);
-  const isFan = count <= MOST_IN_FAN;
-  const angle = parent.angle + (isFan ? ((count - 1) / 2 - index) * fanStep : index * GOLDEN_ANGLE);
-  const distance = isFan ? LINK_LENGTH : Math.hypot(LINK_LENGTH, 1.15 * NODE_RADIUS * Math.sqrt(index));
-  return { x: parent.x + distance * Math.cos(angle), y: parent.y + distance * Math.sin(angle), angle };
+const away = (centre, angle, distance) => ({ x: centre.x + distance * Math.cos(angle), y: centre.y + distance * Math.sin(angle), angle });
+
+/** The seats of a sunflower spiral, which fill a disc evenly. */
+const seatInDisc = (centre, index) => away(centre, centre.angle + (index + 1) * GOLDEN_ANGLE, Math.hypot(LINK_LENGTH, DISC_STEP * Math.sqrt(index)));
+
+/** A chain below the root hangs straight down, which keeps small meshes narrow. */
+function seatInFan(parent, index, count) {
+  if (count === 1 && Math.sin(parent.angle) > 0) return away(parent, DOWNWARDS, LINK_LENGTH);
+  const step = parent.isRoot ? Math.min(1.45, (2 * Math.PI) / count) : Math.min(1, Math.PI / count);
+  return away(parent, parent.angle + ((count - 1) / 2 - index) * step, LINK_LENGTH);
 }
 
-/** The bodies of the simulation, found breadth first. Those with a place are pinned to it. */
+/** The bodies of the simulation. Those with a place are pinned to it, and the others take a free seat near their parent. */
 function seed(mesh, neighbours, places) {
   const bodies = new Map();
   const order = new Map([...mesh.nodes.keys()].map((key, index) => [key, index]));
-  const add = (key, start) => {
+  const taken = quadtree([...places.values()], (place) => place.x, (place) => place.y);
+
+  function add(key, parent, wish) {
     const place = places.get(key);
-    bodies.set(key, { key, ...start, ...(place && { ...place, fx: place.x, fy: place.y }) });
+    let seat = wish;
+    for (let index = 0; !place && taken.find(seat.x, seat.y, SPACING); index++) seat = seatInDisc(parent, index);
+    if (!place) taken.add(seat);
+    bodies.set(key, { key, ...seat, ...(place && { ...place, fx: place.x, fy: place.y }) });
     return bodies.get(key);
-  };
-  for (const root of mesh.nodes.keys()) {
-    if (bodies.has(root)) continue;
-    const origin = { x: 0, y: 0, angle: DOWNWARDS, isRoot: true };
-    const queue = [add(root, bodies.size === 0 ? origin : seat(origin, bodies.size, Infinity))];
+  }
+
+  /** Adds all that `start` reaches, breadth first. Around a hub it adds one branch after the other, so that each stays together. */
+  function grow(start, isInDisc) {
+    const queue = [start];
     for (const parent of queue) {
       const children = neighbours.get(parent.key).filter((key) => !bodies.has(key));
       children.sort((a, b) => order.get(a) - order.get(b));
-      children.forEach((key, index) => queue.push(add(key, seat(parent, index, children.length))));
+      if (children.length > MOST_IN_FAN) {
+        const before = bodies.size;
+        children.forEach((key) => bodies.has(key) || grow(add(key, parent, seatInDisc(parent, bodies.size - before)), true));
+      } else {
+        const wish = (index) => (isInDisc ? seatInDisc(parent, index) : seatInFan(parent, index, children.length));
+        queue.push(...children.map((key, index) => add(key, parent, wish(index))));
+      }
     }
+  }
+
+  const origin = { x: 0, y: 0, angle: DOWNWARDS, isRoot: true };
+  for (const key of mesh.nodes.keys()) {
+    if (!bodies.has(key)) grow(add(key, origin, origin), false);
   }
   return [...bodies.values()];
 }

@@ -36,9 +36,9 @@ function Flow({ from, to, rate, isAnimated }) {
   return html`<line class=${classes('flow', isAnimated && speed)} x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} />`;
 }
 
-export function LinkLine({ link, from, to, isAnimated }) {
+export function LinkLine({ link, from, to, isAnimated, isDimmed }) {
   return html`
-    <g class="link ${link.state}" style=${link.state === 'up' ? { color: transportOf(link).colour } : undefined}>
+    <g class=${classes('link', link.state, isDimmed && 'dimmed')} style=${link.state === 'up' ? { color: transportOf(link).colour } : undefined}>
       <line class="wire" x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y} />
       <${Flow} from=${from} to=${to} rate=${link.rate?.sent} isAnimated=${isAnimated} />
       <${Flow} from=${to} to=${from} rate=${link.rate?.received} isAnimated=${isAnimated} />

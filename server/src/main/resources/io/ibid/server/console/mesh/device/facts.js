@@ -76,6 +76,8 @@ function combine(node, mesh, observed, answered) {
   const reportedSubscriptions = report && asList(report.local_subscriptions).map((query) => ({ query }));
   const errors = answered?.info.get('recent_errors') ?? report?.recent_errors;
   const withObserver = (rows, peerKey) => (rows ?? []).map((row) => ({ ...row, observer: peerKey }));
+  // Both ends of a link report what goes wrong between them.
+  const isObservedToo = ({ peer, cause }) => peer === mesh.self && observed.findings.some((finding) => finding.cause === cause);
   return {
     report,
     answeredAt: answered?.at,
@@ -84,8 +86,7 @@ function combine(node, mesh, observed, answered) {
     subscriptions: access ? asList(access.subscriptions).map(asObject) : reportedSubscriptions,
     disk: answered ? diskOfAnswer(answered.info) : report && diskOfReport(report),
     errors: errors === undefined ? undefined : asList(errors).map(asObject),
-    findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings, node.peerKey)],
-    // Both ends list a document that does not sync between them.
+    findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings.filter((row) => !isObservedToo(row)), node.peerKey)],
     degradations: [
       ...withObserver(observed.degradations, mesh.self),
       ...withObserver(answered?.degradations.filter((row) => row.peerKey !== mesh.self), node.peerKey),

@@ -11,7 +11,7 @@ import { Summary } from './summary.js';
 const TABS = [
   { id: 'overview', label: 'Overview' },
   { id: 'logs', label: 'Logs' },
-  { id: 'query', label: 'Query' },
+  { id: 'query', label: 'Remote query' },
 ];
 
 const BACK = html`<${Button} icon="arrow-left" href=${href(['mesh'])}>Mesh<//>`;

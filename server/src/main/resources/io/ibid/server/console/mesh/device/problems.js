@@ -1,19 +1,19 @@
 // The cards of a device's page that say what is wrong.
 import { formatTime, plural } from '../../format.js';
 import { html } from '../../html.js';
-import { Card, Icon, JsonValue, Notice, Table } from '../../ui/index.js';
+import { Card, Icon, JsonValue, Notice, Properties, Table } from '../../ui/index.js';
 import { DeviceLink } from '../labels.js';
 import { asText } from './facts.js';
 
 /** The counters of a row of system:sync_peers, with what each one means. */
 const COUNTERS = [
-  ['withheld', 'scope', 'not sent to it, because of a sync scope'],
-  ['withheld', 'permission', 'not sent to it, because it may not read them'],
-  ['withheld', 'subscription', 'not sent to it, because none of its subscriptions selects them'],
-  ['refused', 'permission', 'refused from it, because it may not write them'],
-  ['refused', 'clock', 'refused from it, because their time is too far ahead'],
-  ['refused', 'bounds', 'refused from it, because they would grow too large'],
-  ['refused', 'subscription', 'refused from it, because no subscription here selects them'],
+  ['withheld', 'scope', 'Withheld by a sync scope'],
+  ['withheld', 'permission', 'Withheld: no permission to read'],
+  ['withheld', 'subscription', 'Withheld: not subscribed'],
+  ['refused', 'permission', 'Refused: no permission to write'],
+  ['refused', 'clock', 'Refused: dated too far ahead'],
+  ['refused', 'bounds', 'Refused: too large when merged'],
+  ['refused', 'subscription', 'Refused: not subscribed here'],
 ];
 
 export const Unknown = () => html`<p class="muted">Not known here. The device has not reported it, and has not been asked.</p>`;
@@ -21,15 +21,16 @@ export const Unknown = () => html`<p class="muted">Not known here. The device ha
 const AllClear = ({ children }) => html`<p class="device-clear"><${Icon} name="check" />${children}</p>`;
 
 /** What `ibid doctor` would print. A finding is worded by its observer, which may be the device itself. */
-export function Findings({ mesh, node, findings }) {
+export function Findings({ mesh, node, facts: { findings, answeredAt } }) {
   const finding = ({ observer, message, remedy }) => html`
     <${Notice} tone="warning" title=${asText(message)}>
       ${asText(remedy)}${node.status !== 'self' && html`<span class="device-observer">Seen by <bdi>${mesh.nodes.get(observer).name}</bdi></span>`}
     <//>
   `;
+  const nothing = answeredAt ? 'No findings.' : 'No findings here. The device itself has not answered.';
   return html`
     <${Card} title="Doctor">
-      ${findings.length > 0 ? html`<div class="device-findings">${findings.map(finding)}</div>` : html`<${AllClear}>No findings.<//>`}
+      ${findings.length > 0 ? html`<div class="device-findings">${findings.map(finding)}</div>` : html`<${AllClear}>${nothing}<//>`}
     <//>
   `;
 }
@@ -49,7 +50,7 @@ export function NotSyncing({ mesh, node, degradations }) {
       ${(counts.length > 0 || degradations.length === 0) &&
       html`
         <div class="card-body">
-          ${counts.map(([count, meaning]) => html`<p>In this session, ${plural(count, 'document')} ${meaning}.</p>`)}
+          <${Properties} entries=${counts.map(([count, meaning]) => [meaning, `${plural(count, 'document')} in this session`])} />
           ${counts.length === 0 && html`<${AllClear}>No document is known to be held back.<//>`}
         </div>
       `}

@@ -17,7 +17,7 @@ function Figures({ node, links, disk }) {
   return html`
     <div class="stats">
       ${sync
-        ? html`<${Stat} label="Behind" value=${describeLag(sync.lag) ?? 'Up to date'} detail="has commit ${formatCount(sync.last_commit_acked)}" />`
+        ? html`<${Stat} label="Lag" value=${describeLag(sync.lag) ?? 'Up to date'} detail="has commit ${formatCount(sync.last_commit_acked)}" />`
         : html`<${Stat} label="Links" value=${formatCount(live)} detail=${node.hops > 1 && `${node.hops} hops from here`} />`}
       ${sync && html`<${Stat} label="Sent to it" value=${bytes(sync.sent)} detail="${bytes(sync.received)} received" />`}
       <${Stat} label="Documents" value=${disk ? formatCount(documents) : '–'} detail=${disk && `in ${plural(disk.collections.length, 'collection')}`} />
@@ -83,8 +83,10 @@ export function Summary({ mesh, node, facts }) {
   const links = mesh.links.filter(({ from, to }) => from === node.peerKey || to === node.peerKey);
   return html`
     <${Figures} node=${node} links=${links} disk=${facts.disk} />
-    <${Findings} mesh=${mesh} node=${node} findings=${facts.findings} />
-    <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} />
+    <div class="device-grid">
+      <${Findings} mesh=${mesh} node=${node} facts=${facts} />
+      <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} />
+    </div>
     <div class="device-grid">
       <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>
       <${Card} title="Permissions"><${Permissions} node=${node} facts=${facts} /><//>
