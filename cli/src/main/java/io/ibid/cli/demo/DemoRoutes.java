@@ -7,6 +7,7 @@ import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.server.api.MeshHandler;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Role;
@@ -29,9 +30,7 @@ final class DemoRoutes {
     }
 
     private void sendState(Exchange exchange) {
-        if (!exchange.principal().permissions().readsEverything()) {
-            exchange.principal().requireUnrestricted();
-        }
+        MeshHandler.requireAccess(exchange.principal());
         List<Value> peers = network.members().stream().map(DemoRoutes::describe).toList();
         List<Value> links = network.links().stream().map(DemoRoutes::describe).toList();
         exchange.sendJson(

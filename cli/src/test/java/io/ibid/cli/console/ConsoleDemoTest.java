@@ -34,7 +34,12 @@ class ConsoleDemoTest {
         command.add("demo");
         Path log = folder.resolve("demo.log");
         demo = new ProcessBuilder(command).redirectError(log.toFile()).start();
-        link = demo.inputReader().lines().filter(line -> line.contains("/#key=")).findFirst().orElse("").strip();
+        link = demo.inputReader()
+                .lines()
+                .filter(line -> line.contains("/#key="))
+                .findFirst()
+                .orElse("")
+                .strip();
         assertThat(link).as(Files.readString(log)).isNotEmpty();
         origin = link.substring(0, link.indexOf("/#"));
     }
@@ -57,10 +62,12 @@ class ConsoleDemoTest {
 
     /** What the server, anna, ben and carla show, in this order. */
     private static void awaitNotes(ConsoleBrowser browser, String... expected) {
-        browser.await("the notes " + List.of(expected), () -> browser.findAll(".note strong").stream()
-                .map(WebElement::getText)
-                .toList()
-                .equals(List.of(expected)));
+        browser.await(
+                "the notes " + List.of(expected),
+                () -> browser.findAll(".note strong").stream()
+                        .map(WebElement::getText)
+                        .toList()
+                        .equals(List.of(expected)));
     }
 
     @Test
@@ -92,7 +99,8 @@ class ConsoleDemoTest {
                         loser -> assertThat(loser).contains("Sushi", "Kept"));
         browser.resize(390, 800);
         browser.assertAccessible();
-        assertThat(browser.script("return document.documentElement.scrollWidth")).isEqualTo(390L);
+        assertThat(browser.script("return document.documentElement.scrollWidth"))
+                .isEqualTo(390L);
     }
 
     @Test
@@ -118,7 +126,8 @@ class ConsoleDemoTest {
         assertThat(browser.find("h1").getText()).isEqualTo("ben");
         browser.resize(390, 1500);
         browser.screenshot("device-narrow");
-        assertThat(browser.script("return document.querySelector('.page-scroller').scrollWidth <= 390")).isEqualTo(true);
+        assertThat(browser.script("return document.querySelector('.page-scroller').scrollWidth <= 390"))
+                .isEqualTo(true);
         browser.press("Remote query");
         browser.press("Run");
         assertThat(browser.find(".device-result").getText()).contains("features");
@@ -131,7 +140,8 @@ class ConsoleDemoTest {
             String key = ((Value.Text) created.get("key")).value();
             browser.open(origin + "/#key=" + key + "&view=/mesh");
             browser.awaitText("This key may only watch");
-            assertThat(browser.findAll(".link-label button, .guide button:enabled")).isEmpty();
+            assertThat(browser.findAll(".link-label button, .guide button:enabled"))
+                    .isEmpty();
             try (ApiClient guest = new ApiClient(origin, null, key)) {
                 assertThatThrownBy(() -> guest.call("POST", "demo/links/ben-anna", json("{\"cut\": true}")))
                         .hasMessageContaining("role admin");

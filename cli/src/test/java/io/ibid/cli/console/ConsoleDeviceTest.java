@@ -9,13 +9,13 @@ import io.ibid.cli.processes.Child;
 import io.ibid.core.value.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.util.zip.GZIPOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -109,8 +109,10 @@ class ConsoleDeviceTest {
         browser.find(".log-line");
 
         browser.fill("Search the log", "<script>alert(2)");
-        browser.await("the warning about the refused document", () -> browser.findAll(".log-line").stream()
-                .allMatch(line -> line.getText().contains("<script>alert(2)")));
+        browser.await(
+                "the warning about the refused document",
+                () -> browser.findAll(".log-line").stream()
+                        .allMatch(line -> line.getText().contains("<script>alert(2)")));
         assertThat(browser.findAll(".log-line")).isNotEmpty();
         browser.assertAccessible();
         browser.screenshot("device-log");
@@ -167,7 +169,9 @@ class ConsoleDeviceTest {
 
         server.process().close();
         browser.find(".banner");
-        assertThat(browser.findAll(".log-line")).as("the page keeps what it has").isNotEmpty();
+        assertThat(browser.findAll(".log-line"))
+                .as("the page keeps what it has")
+                .isNotEmpty();
     }
 
     /** Stores an archive as a device uploads it, with one gzip member for each log file. */

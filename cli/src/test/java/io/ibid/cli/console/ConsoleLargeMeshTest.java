@@ -47,7 +47,8 @@ class ConsoleLargeMeshTest {
                 while (polls < end) await new Promise((resolve) => setTimeout(resolve, 200));
                 """));
         browser.screenshot("mesh-500");
-        assertThat((Long) browser.script("return document.getAnimations().length")).isBetween(1L, 48L);
+        assertThat((Long) browser.script("return document.getAnimations().length"))
+                .isBetween(1L, 48L);
         assertThat(browser.script("""
                 const boxes = [...document.querySelectorAll('.node-card')].map((card) => card.getBoundingClientRect());
                 return boxes.filter((a) => boxes.some((b) => a !== b && Math.hypot(a.x - b.x, a.y - b.y) < Math.min(a.width, b.width))).length;

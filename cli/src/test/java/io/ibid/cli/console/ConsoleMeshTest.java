@@ -3,9 +3,9 @@ package io.ibid.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import java.util.ArrayList;
@@ -81,7 +81,9 @@ class ConsoleMeshTest {
                                 "return arguments[0].getBoundingClientRect().width", browser.find(card(till))))
                         .intValue())
                 .isLessThan(width);
-        new Actions(browser.driver()).dragAndDropBy(browser.find(card(till)), 30, 20).perform();
+        new Actions(browser.driver())
+                .dragAndDropBy(browser.find(card(till)), 30, 20)
+                .perform();
         assertThat(placeOf(browser, till)).isNotEqualTo(place);
         assertThat(browser.fragment()).as("dragging is no click").isEqualTo("#/mesh");
 
@@ -121,7 +123,8 @@ class ConsoleMeshTest {
         browser.resize(390, 800);
         browser.press("Links");
         browser.awaitText("Not connected");
-        assertThat(browser.script("return document.documentElement.scrollWidth")).isEqualTo(390L);
+        assertThat(browser.script("return document.documentElement.scrollWidth"))
+                .isEqualTo(390L);
     }
 
     private long animationsDuringTraffic(ConsoleBrowser browser) {

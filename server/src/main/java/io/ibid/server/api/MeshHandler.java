@@ -15,7 +15,7 @@ public final class MeshHandler {
     }
 
     /** Names and metadata of devices belong to no document, so permissions cannot select among them. */
-    static void requireAccess(Principal principal) {
+    public static void requireAccess(Principal principal) {
         if (!principal.permissions().readsEverything()) {
             principal.requireUnrestricted();
         }
