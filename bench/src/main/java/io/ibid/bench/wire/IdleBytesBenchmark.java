@@ -5,6 +5,7 @@ import io.ibid.bench.Better;
 import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,27 +18,35 @@ import java.util.List;
  */
 record IdleBytesBenchmark(String name, int peers, long windowMs) implements Benchmark {
     private static final int ROUNDS_MAX = 3;
+    private static final long REFRESH_MS = 500;
 
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
         List<Double> ofMesh = new ArrayList<>();
-        int rounds = Math.min(settings.rounds(), ROUNDS_MAX);
         try (Peers opened = new Peers()) {
-            OpenDatabase first = opened.open();
-            List<OpenDatabase> pair = List.of(first, opened.open(first));
+            List<OpenDatabase> pair = opened.chain(2);
             List<OpenDatabase> mesh = opened.mesh(peers);
-            long pairBefore = Peers.received(pair);
-            for (int round = 0; round < rounds; round++) {
-                long before = Peers.received(mesh);
-                Thread.sleep(windowMs);
-                ofMesh.add(perPeerAndSecond(Peers.received(mesh) - before, peers));
+            for (int round = 0; round < Math.min(settings.rounds(), ROUNDS_MAX); round++) {
+                ofMesh.add(bytesPerPeerAndSecond(mesh));
             }
-            double ofPair = perPeerAndSecond(Peers.received(pair) - pairBefore, pair.size()) / rounds;
-            return List.of(Figure.of(name, "one-link", ofMesh, ofPair, "B/s", Better.LOWER, null));
+            return List.of(Figure.of(name, "one-link", ofMesh, bytesPerPeerAndSecond(pair), "B/s", Better.LOWER, null));
         }
     }
 
-    private double perPeerAndSecond(long bytes, int receivers) {
-        return bytes * 1_000.0 / windowMs / receivers;
+    private double bytesPerPeerAndSecond(List<OpenDatabase> all) throws InterruptedException {
+        long before = received(all);
+        Thread.sleep(windowMs - REFRESH_MS);
+        return (received(all) - before) * 1_000.0 / windowMs / all.size();
+    }
+
+    /**
+     * Keepalives do not refresh the counters of {@code system:sync_peers}, but a change of the subscriptions does. One to a system collection
+     * is sent to nobody.
+     */
+    private static long received(List<OpenDatabase> peers) throws InterruptedException {
+        peers.forEach(peer -> peer.subscribe("SELECT * FROM system:sync_peers", Value.Struct.EMPTY)
+                .close());
+        Thread.sleep(REFRESH_MS);
+        return Peers.received(peers);
     }
 }
