@@ -56,15 +56,13 @@ final class PeerAuthenticator {
         return tls.hasSharedKey() || logins.hasServerBesides(url);
     }
 
-    /** Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only development logins. */
+    /**
+     * Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only development logins, which
+     * its port grants only within this machine. They give every right, so a peer that enforces permissions refuses them.
+     */
     @Nullable
     String whyLoginsAreRefused() {
-        if (serverIdentity != null) {
-            return null;
-        }
-        return tls.hasSharedKey()
-                ? "this peer accepts only peers with its shared key"
-                : new Proof.None().whyObsolete(identity());
+        return serverIdentity == null ? new Proof.None().whyObsolete(identity()) : null;
     }
 
     /** Fails before a dial whose handshake could not succeed. */

@@ -260,8 +260,25 @@ public final class Transport implements Links, AutoCloseable {
         MessagePipe socket = mayBePeer ? WebSocketWire.dialPeer(web, url) : null;
         if (socket == null) {
             dialServer(url, dialler);
-        } else {
+            return;
+        }
+        try {
             start(authenticator.authenticate(socket, true), true, dialler);
+        } catch (IOException handshakeFailed) {
+            logInInstead(url, dialler, handshakeFailed);
+        }
+    }
+
+    /**
+     * Peers on one machine sync over a WebSocket whatever their keys are, as in release 0.1.0. This trusts the remote peer no more than
+     * {@link #dialUrl} trusts one that offers no TLS.
+     */
+    private void logInInstead(ServerAddress url, Dialler dialler, IOException handshakeFailed) throws IOException {
+        try {
+            dialServer(url, dialler);
+        } catch (IOException | IbidException loginFailed) {
+            handshakeFailed.addSuppressed(loginFailed);
+            throw handshakeFailed;
         }
     }
 

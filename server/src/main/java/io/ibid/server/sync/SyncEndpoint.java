@@ -1,5 +1,6 @@
 package io.ibid.server.sync;
 
+import io.ibid.peer.runtime.OpenDatabase;
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 
 import io.helidon.common.buffers.BufferData;
@@ -37,7 +38,8 @@ public final class SyncEndpoint {
 
     public void addTo(WsRouting.Builder sockets) {
         sockets.endpoint(PATH, Connection::new).endpoint("/{database}" + PATH, Connection::new);
-        if (!databases.main().open().options().server()) {
+        OpenDatabase main = databases.main().open();
+        if (!main.options().server() && main.sync().mayLeaveMachine()) { // a peer without a credential cannot run TLS
             String path = PATH + ServerAddress.PEER_PATH;
             sockets.endpoint(path, this::newPeerSocket).endpoint("/{database}" + path, this::newPeerSocket);
         }

@@ -1,5 +1,11 @@
 package io.ibid.server.auth;
 
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.HttpOptions;
+import io.ibid.peer.runtime.HttpListener;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.OpenDatabase;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
@@ -162,21 +168,43 @@ final class SeveralTransportsTest {
         }
     }
 
+    /** A peer without a key logs in as every peer of release 0.1.0 does. */
     @Test
-    void a_web_socket_admits_only_the_shared_key_in_both_directions() throws Exception {
+    void web_sockets_on_loopback_sync_whatever_the_keys_are() throws Exception {
         Ditto till = peer("till", KEY);
         till.store.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})");
         String url = listenForWebSockets(till);
-        till.sync.start();
+        Ditto keylessListener = peer("listener", null);
+        String keylessUrl = listenForWebSockets(keylessListener);
+        keylessListener.sync.start();
+        dial(till, keylessUrl);
         Ditto otherKey = peer("other", SharedKey.generatePem());
         Ditto keyless = peer("keyless", null);
-        String keylessUrl = listenForWebSockets(keyless);
         dial(otherKey, url);
         dial(keyless, url);
-        dial(till, keylessUrl);
-        for (Ditto rejected : List.of(otherKey, keyless, till)) {
-            awaitPeer(rejected, "last_error LIKE '%shared key%'");
+
+        for (Ditto peer : List.of(keylessListener, otherKey, keyless)) {
+            await(() -> count(peer, "SELECT * FROM orders") == 1);
         }
+        assertThat(count(keylessListener, "SELECT * FROM system:sync_diagnosis")).isZero();
+    }
+
+    /** A listener beyond loopback refuses the login in the same way as this one, which demands another token. */
+    @Test
+    void where_the_login_is_refused_a_web_socket_admits_only_the_shared_key() throws Exception {
+        OpenDatabase till = closing(OpenDatabase.open(DatabaseOptions.peer(folder.resolve("till"), "demo").sharing(SharedKey.parse(KEY))));
+        till.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+        int port = freePort();
+        closing(HttpListener.find().start(till, new HttpOptions(LOOPBACK, port, "a key for these tests", "another token")));
+        till.sync().start(List.of(), List.of());
+        Ditto sameKey = peer("same", KEY);
+        Ditto otherKey = peer("other", SharedKey.generatePem());
+        Ditto keyless = peer("keyless", null);
+        List.of(sameKey, otherKey, keyless).forEach(peer -> dial(peer, "ws://" + LOOPBACK + ":" + port));
+
+        await(() -> count(sameKey, "SELECT * FROM orders") == 1);
+        awaitPeer(otherKey, "last_error LIKE '%shared key%'");
+        awaitPeer(keyless, "last_error LIKE '%token%'");
         assertThat(List.of(otherKey, keyless)).allMatch(peer -> count(peer, "SELECT * FROM orders") == 0);
     }
 
@@ -207,6 +235,9 @@ final class SeveralTransportsTest {
         dial(visitor, url);
 
         awaitPeer(visitor, "status = 'Connected' AND transport = 'websocket'");
+        Ditto stranger = peer("stranger", null);
+        dial(stranger, url);
+        awaitPeer(stranger, "last_error LIKE '%only peers with a certificate%'");
         await(() -> server.execute("SELECT * FROM orders").body().contains("north"));
         Ditto office = device("office", "north", server.http.port(), service);
         office.sync.start();
