@@ -40,6 +40,9 @@ record Announcement(PeerKey peer, long syncGroup, int port, List<InetAddress> ad
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             addresses.add(InetAddress.getByAddress(read(in, in.readUnsignedByte())));
         }
+        if (addresses.isEmpty()) {
+            throw new IOException("an announcement has no address");
+        }
         return new Announcement(peer, syncGroup, port, List.copyOf(addresses));
     }
 

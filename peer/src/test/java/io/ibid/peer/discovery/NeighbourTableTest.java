@@ -74,6 +74,13 @@ final class NeighbourTableTest {
     }
 
     @Test
+    void an_announcement_without_an_address_makes_no_neighbour() throws Exception {
+        hear(neighbour(1), TTL_MS);
+
+        assertThat(table.neighbours()).isEmpty();
+    }
+
+    @Test
     void one_secret_in_common_is_enough() throws Exception {
         Map<String, SecretKey> both = new HashMap<>(KEY);
         both.put("login", secret("a CA"));

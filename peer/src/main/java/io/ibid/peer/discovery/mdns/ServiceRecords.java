@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
+import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
 import static javax.jmdns.impl.constants.DNSRecordClass.CLASS_IN;
 
@@ -36,7 +37,7 @@ final class ServiceRecords {
 
     ServiceRecords(Discovery.Service service, List<InetAddress> addresses) throws IOException {
         this.service = service;
-        this.addresses = addresses;
+        this.addresses = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
         this.records = records(TTL_SECONDS);
         DNSOutgoing question = new DNSOutgoing(DNSConstants.FLAGS_QR_QUERY);
         question.addQuestion(DNSQuestion.newQuestion(SERVICE_TYPE, DNSRecordType.TYPE_PTR, CLASS_IN, false));

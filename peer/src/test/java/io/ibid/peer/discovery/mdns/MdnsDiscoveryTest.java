@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
+import java.util.ArrayList;
 import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_INTERFACES;
 import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -74,6 +75,16 @@ public final class MdnsDiscoveryTest {
         while (!condition.getAsBoolean()) {
             Thread.sleep(5);
         }
+    }
+
+    @Test
+    void an_interface_with_many_addresses_is_announced_in_one_packet() throws IOException {
+        List<InetAddress> addresses = new ArrayList<>();
+        for (int i = 1; i <= 100; i++) {
+            addresses.add(InetAddress.getByName("fd00::" + i));
+        }
+
+        assertThat(new ServiceRecords(newService(), addresses).announcement()).hasSizeLessThan(1_400);
     }
 
     private static DatagramSocket sender(int port) throws IOException {
