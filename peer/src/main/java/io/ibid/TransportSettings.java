@@ -64,15 +64,12 @@ final class TransportSettings {
      *
      * @param server the URL that the instance was made for; null: none
      */
-    @SuppressWarnings("deprecation") // applications still set multicastEnabled
     static void warnOfInert(DittoTransportConfig config, @Nullable String server) {
         // These are on by default, so they are mentioned only when the peer has no other way to meet others.
         if (server == null && lanMode(config) != LanMode.MDNS && hasNoAddress(config)) {
             DittoPeerToPeer peerToPeer = config.getPeerToPeer();
-            DittoLanConfig lan = peerToPeer.getLan();
             warn(peerToPeer.getBluetoothLe().isEnabled(), "peerToPeer.bluetoothLe");
             warn(peerToPeer.getWifiAware().isEnabled(), "peerToPeer.wifiAware");
-            warn(lan.isEnabled() && lan.isMulticastEnabled(), "peerToPeer.lan.multicastEnabled");
         }
     }
 

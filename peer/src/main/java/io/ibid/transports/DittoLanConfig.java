@@ -1,5 +1,7 @@
 package io.ibid.transports;
 
+import io.ibid.core.env.Logs;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe; an instance takes a copy.
  */
 public final class DittoLanConfig {
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
     private boolean enabled;
     private boolean mdnsEnabled = true;
     private boolean multicastEnabled = true;
@@ -38,9 +42,12 @@ public final class DittoLanConfig {
         return multicastEnabled;
     }
 
-    /** Sets {@link #isMulticastEnabled()}. */
+    /** Sets {@link #isMulticastEnabled()}. The first call in a process logs that the setting has no effect. */
     @Deprecated
     public void setMulticastEnabled(boolean multicastEnabled) {
+        if (HAS_WARNED.compareAndSet(false, true)) {
+            Logs.of("io.ibid.sdk").warn("The setting peerToPeer.lan.multicastEnabled has no effect in this version; mdnsEnabled decides whether this peer multicasts");
+        }
         this.multicastEnabled = multicastEnabled;
     }
 

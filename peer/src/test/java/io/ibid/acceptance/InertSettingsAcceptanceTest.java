@@ -58,6 +58,7 @@ class InertSettingsAcceptanceTest {
     }
 
     /** The other process: sets everything, twice. */
+    @SuppressWarnings("deprecation") // applications still set multicastEnabled
     public static void main(String[] arguments) throws Exception {
         for (String name : List.of("one", "two")) {
             try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
@@ -66,6 +67,7 @@ class InertSettingsAcceptanceTest {
                             .set("faster", true)
                             .build())
                     .build())) {
+                ditto.updateTransportConfig(config -> config.peerToPeer().lan().multicastEnabled(false));
                 ditto.sync.start();
                 ditto.updateTransportConfig(config -> {
                     config.global().syncGroup(1).routingHint(2);
