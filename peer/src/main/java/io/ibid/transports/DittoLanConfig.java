@@ -1,8 +1,8 @@
 package io.ibid.transports;
 
 import io.ibid.core.env.Logs;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,9 @@ public final class DittoLanConfig {
     @Deprecated
     public void setMulticastEnabled(boolean multicastEnabled) {
         if (HAS_WARNED.compareAndSet(false, true)) {
-            Logs.of("io.ibid.sdk").warn("The setting peerToPeer.lan.multicastEnabled has no effect in this version; mdnsEnabled decides whether this peer multicasts");
+            Logs.of("io.ibid.sdk")
+                    .warn(
+                            "The setting peerToPeer.lan.multicastEnabled has no effect in this version; mdnsEnabled decides whether this peer multicasts");
         }
         this.multicastEnabled = multicastEnabled;
     }

@@ -111,7 +111,7 @@ class ChannelThresholdTest {
             lab.start(server, List.of());
             lab.start(device, List.of(server));
             lab.run(1_000);
-            remoteQueries(device).setHandler((question, done) -> {
+            remoteQueries(device).setHandler((question, requester, done) -> {
                 done.accept(new RemoteResponse.Rows(bytes(Integer.parseInt(question.statement()))));
                 return () -> {};
             });

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,7 +39,7 @@ final class IncomingRequests {
     }
 
     void admit(RemoteMessage.Ask request) {
-        if (!link.acceptsRequests()) {
+        if (link.requester() == null) {
             refuse(request.number(), "this device accepts remote queries only from servers that it has dialled");
         } else if (queue.size() >= queries.queuedRequestsMax()) {
             refuse(
@@ -61,7 +62,11 @@ final class IncomingRequests {
             long number = next.number();
             // Registered first, because the handler may respond within the call.
             running.put(number, () -> {});
-            Runnable cancel = queries.handler().start(next.request(), response -> onResponse(number, response));
+            Runnable cancel = queries.handler()
+                    .start(
+                            next.request(),
+                            Objects.requireNonNull(link.requester()),
+                            response -> onResponse(number, response));
             running.replace(number, cancel);
         }
     }

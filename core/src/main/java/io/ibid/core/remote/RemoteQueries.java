@@ -101,12 +101,13 @@ public final class RemoteQueries implements SideChannel {
             boolean isDialledServer = link.isServer() && link.isDialler();
             this.link = link;
             this.peer = new RemoteQueryPeer(
-                    RemoteQueries.this, new QueryLink(link::send, link::queuedBytes, isDialledServer));
+                    RemoteQueries.this,
+                    new QueryLink(link::send, link::queuedBytes, isDialledServer ? link.grant() : null));
         }
 
         @Override
         public void received(byte[] frame) {
-            peer.received(frame);
+            peer.received(RemoteCodec.message(frame));
         }
 
         @Override

@@ -31,8 +31,8 @@ final class RemoteQueryPeer {
         this.link = link;
     }
 
-    void received(byte[] frame) {
-        switch (RemoteCodec.message(frame)) {
+    void received(RemoteMessage message) {
+        switch (message) {
             case RemoteMessage.Ask request -> incoming().admit(request);
             case RemoteMessage.Cancel(long number) -> incoming().cancel(number);
             case RemoteMessage.Part part -> receivePart(part);

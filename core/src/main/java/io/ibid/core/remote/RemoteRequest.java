@@ -3,7 +3,7 @@ package io.ibid.core.remote;
 import io.ibid.core.value.Value;
 
 /**
- * A statement that a server sends to a device.
+ * A statement that a server or a peer sends to a device.
  *
  * @param strict whether fields without a declared type are registers
  */

@@ -1,13 +1,14 @@
 package io.ibid.core.remote;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.error.ErrorCode;
 import java.util.function.Consumer;
 
-/** Runs the statements that a server sends. Loop only. */
+/** Runs the statements of remote queries. Loop only. */
 public interface RequestHandler {
 
     /** The handler of a peer that cannot run statements. */
-    RequestHandler REJECT_ALL = (request, done) -> {
+    RequestHandler REJECT_ALL = (request, requester, done) -> {
         done.accept(new RemoteResponse.Failed(
                 ErrorCode.QUERY_UNSUPPORTED.text(), "this device does not run remote queries"));
         return () -> {};
@@ -16,8 +17,8 @@ public interface RequestHandler {
     /**
      * Starts to run the statement, off the loop.
      *
-     * @param done called on the loop, once; perhaps within this call
+     * @param done called on the loop, once unless the request is cancelled; perhaps within this call
      * @return cancels the request; no effect once it is done
      */
-    Runnable start(RemoteRequest request, Consumer<RemoteResponse> done);
+    Runnable start(RemoteRequest request, Grant requester, Consumer<RemoteResponse> done);
 }

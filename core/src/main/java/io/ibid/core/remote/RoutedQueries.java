@@ -8,7 +8,9 @@ import io.ibid.core.route.Tunnel;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.route.Tunnels;
 import io.ibid.core.threshold.RouteThreshold;
+import io.ibid.core.value.MalformedException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remote queries to and from any peer of the presence graph. Each request has a tunnel of its own, so the device judges the requester by
@@ -34,7 +36,7 @@ public final class RoutedQueries {
             PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done) {
         Session session;
         try {
-            session = tunnels.open(to, tunnel -> new Session(tunnel, false, () -> {}));
+            session = tunnels.open(to, tunnel -> new Session(tunnel, null, () -> {}));
         } catch (IbidException noRoute) {
             done.accept(RemoteQueryPeer.failure(String.valueOf(noRoute.getMessage())));
             return () -> {};
@@ -61,23 +63,28 @@ public final class RoutedQueries {
                     ErrorCode.QUERY_EXECUTION, "too many remote queries are running on the device; retry later");
         }
         acceptedTunnels++;
-        return new Session(tunnel, true, () -> acceptedTunnels--);
+        return new Session(tunnel, requester, () -> acceptedTunnels--);
     }
 
     private final class Session implements Tunnel.Handler {
         private final Tunnel tunnel;
         private final RemoteQueryPeer peer;
         private final Runnable onEnded;
+        private int requests;
 
-        Session(Tunnel tunnel, boolean acceptsRequests, Runnable onEnded) {
+        Session(Tunnel tunnel, @Nullable Grant requester, Runnable onEnded) {
             this.tunnel = tunnel;
-            this.peer = new RemoteQueryPeer(queries, new QueryLink(tunnel::send, tunnel::queuedBytes, acceptsRequests));
+            this.peer = new RemoteQueryPeer(queries, new QueryLink(tunnel::send, tunnel::queuedBytes, requester));
             this.onEnded = onEnded;
         }
 
         @Override
         public void received(byte[] frame) {
-            peer.received(frame);
+            RemoteMessage message = RemoteCodec.message(frame);
+            if (message instanceof RemoteMessage.Ask && ++requests > 1) {
+                throw new MalformedException("a tunnel carries only one request");
+            }
+            peer.received(message);
         }
 
         @Override

@@ -110,6 +110,7 @@ public final class Catalogue {
     public static final Parameter<Long> SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS =
             whole("small_peer_info_publish_interval_secs", 1, 300, AT_ONCE);
     public static final Parameter<Boolean> ENABLE_REMOTE_QUERY = flag("enable_remote_query", true, AT_ONCE);
+    public static final Parameter<Boolean> REMOTE_QUERY_TRUST_PEERS = flag("remote_query_trust_peers", false, AT_ONCE);
     public static final Parameter<Long> MAX_OPEN_REMOTE_QUERY_REQUESTS =
             whole("max_open_remote_query_requests", 0, 1000, AT_ONCE);
     public static final Parameter<Long> REMOTE_QUERY_REQUEST_TIMEOUT_SECS =

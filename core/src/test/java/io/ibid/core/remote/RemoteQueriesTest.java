@@ -130,7 +130,7 @@ class RemoteQueriesTest {
     void a_response_of_many_frames_arrives_as_it_was_and_never_fills_the_link() {
         byte[] body = new byte[1_000_000];
         new Random(5).nextBytes(body);
-        device.setHandler((request, done) -> {
+        device.setHandler((request, requester, done) -> {
             assertThat(request).isEqualTo(REQUEST);
             done.accept(new RemoteResponse.Rows(body));
             assertThat(toServer.stream().mapToInt(frame -> frame.length).sum()).isLessThan(200_000);
@@ -146,7 +146,7 @@ class RemoteQueriesTest {
 
     @Test
     void only_a_server_that_the_device_has_dialled_gets_a_response() {
-        device.setHandler((request, done) -> {
+        device.setHandler((request, requester, done) -> {
             throw new AssertionError("nobody may ask");
         });
         isDialled = false;
@@ -169,7 +169,7 @@ class RemoteQueriesTest {
     @Test
     void two_requests_run_at_once_five_wait_and_more_are_refused() {
         List<Consumer<RemoteResponse>> open = new ArrayList<>();
-        device.setHandler((request, done) -> {
+        device.setHandler((request, requester, done) -> {
             open.add(done);
             return () -> {};
         });
@@ -195,7 +195,7 @@ class RemoteQueriesTest {
     void a_request_that_nobody_waits_for_is_cancelled_at_the_device() {
         boolean[] cancelled = new boolean[1];
         List<Consumer<RemoteResponse>> open = new ArrayList<>();
-        device.setHandler((request, done) -> {
+        device.setHandler((request, requester, done) -> {
             open.add(done);
             return () -> cancelled[0] = true;
         });
@@ -213,19 +213,19 @@ class RemoteQueriesTest {
 
     @Test
     void a_request_fails_on_a_timeout_a_response_too_large_or_a_disconnect() {
-        device.setHandler((request, done) -> () -> {});
+        device.setHandler((request, requester, done) -> () -> {});
         Pair pair = new Pair();
         send(LIMITS);
         pair.deliver();
         List.copyOf(timers).forEach(Runnable::run);
-        device.setHandler((request, done) -> {
+        device.setHandler((request, requester, done) -> {
             done.accept(new RemoteResponse.Rows(new byte[100_000]));
             return () -> {};
         });
         pair.deliver();
         send(new RemoteQueries.Limits(90_000, bytes -> false));
         pair.deliver();
-        device.setHandler((request, done) -> () -> {});
+        device.setHandler((request, requester, done) -> () -> {});
         send(LIMITS);
         pair.deliver();
         pair.atServer.closed();

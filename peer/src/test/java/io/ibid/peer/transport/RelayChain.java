@@ -65,7 +65,7 @@ final class RelayChain implements Clock, Timers {
 
         Peer(@Nullable SharedKey shared) {
             RemoteQueries queries = new RemoteQueries(RelayChain.this, () -> 5);
-            queries.setHandler((request, done) -> {
+            queries.setHandler((request, requester, done) -> {
                 requests.add(request);
                 responder.accept(done);
                 return () -> cancellations++;

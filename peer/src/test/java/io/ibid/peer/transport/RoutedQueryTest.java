@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.channel.ChannelId;
 import io.ibid.core.remote.RemoteResponse;
+import io.ibid.core.route.Tunnel;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.IOException;
@@ -218,6 +220,46 @@ class RoutedQueryTest {
 
         group.extend(SharedKey.parse(SharedKey.generatePem()));
         assertThat(group.outcome()).contains("another shared key");
+    }
+
+    @Test
+    void a_tunnel_ends_at_a_second_request() {
+        chain.responder = running::add;
+        List<String> failures = new ArrayList<>();
+        Tunnel[] opened = new Tunnel[1];
+        chain.peers.getFirst().tunnels.open(chain.peers.getLast().key, tunnel -> {
+            opened[0] = tunnel;
+            return new Tunnel.Handler() {
+                @Override
+                public void received(byte[] frame) {}
+
+                @Override
+                public void drained() {}
+
+                @Override
+                public void failed(String reason) {
+                    failures.add(reason);
+                }
+            };
+        });
+        byte[] ask = ChannelId.REMOTE_QUERIES
+                .newFrame(32)
+                .u8(1)
+                .varint(1)
+                .u8(0)
+                .text("SELECT 1")
+                .blob(new byte[] {(byte) 0xa0})
+                .toByteArray();
+
+        opened[0].send(ask);
+        chain.run();
+        assertThat(failures).isEmpty();
+        opened[0].send(ask);
+        chain.run();
+
+        assertThat(chain.requests).hasSize(1);
+        assertThat(chain.cancellations).isOne();
+        assertThat(failures).singleElement().asString().contains("closed the connection");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.ibid.server.sync;
 
-import io.ibid.peer.runtime.OpenDatabase;
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 
 import io.helidon.common.buffers.BufferData;
@@ -13,6 +12,7 @@ import io.helidon.websocket.WsSession;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.thread.Watchdog;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.server.auth.DeviceCredentials;

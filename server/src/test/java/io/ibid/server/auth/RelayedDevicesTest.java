@@ -133,6 +133,12 @@ final class RelayedDevicesTest {
         assertThat(server.ask("v5", "SYNC CONTEXT (PEERS WHERE true) SELECT * FROM notes", "{}")
                         .body())
                 .contains("of gateway", "of till", "of kitchen");
+        kitchen.execute(
+                        "ALTER SYSTEM SET user_collection_sync_scopes = {notes: 'LocalPeerOnly'}",
+                        Value.Struct.EMPTY,
+                        ExecuteOptions.STANDARD)
+                .close();
+        assertThat(server.ask("v5", ASK_KITCHEN, "{}").body()).contains("of kitchen");
         try (RemoteQueryCall call = gateway.remoteQueries().send(ASK_KITCHEN, Value.Struct.EMPTY, false, 1 << 20)) {
             assertThat(call.await(60_000)).isTrue();
             assertThat(((RemoteResponse.Failed) call.responses().getFirst().response()).description())

@@ -1,11 +1,5 @@
 package io.ibid.server.auth;
 
-import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.HttpOptions;
-import io.ibid.peer.runtime.HttpListener;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.OpenDatabase;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
@@ -13,6 +7,12 @@ import io.ibid.DittoAttachment;
 import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.HttpListener;
+import io.ibid.peer.runtime.HttpOptions;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Pem;
 import io.ibid.peer.transport.SharedKey;
@@ -186,16 +186,20 @@ final class SeveralTransportsTest {
         for (Ditto peer : List.of(keylessListener, otherKey, keyless)) {
             await(() -> count(peer, "SELECT * FROM orders") == 1);
         }
-        assertThat(count(keylessListener, "SELECT * FROM system:sync_diagnosis")).isZero();
+        assertThat(count(keylessListener, "SELECT * FROM system:sync_diagnosis"))
+                .isZero();
     }
 
     /** A listener beyond loopback refuses the login in the same way as this one, which demands another token. */
     @Test
     void where_the_login_is_refused_a_web_socket_admits_only_the_shared_key() throws Exception {
-        OpenDatabase till = closing(OpenDatabase.open(DatabaseOptions.peer(folder.resolve("till"), "demo").sharing(SharedKey.parse(KEY))));
-        till.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+        OpenDatabase till = closing(OpenDatabase.open(
+                DatabaseOptions.peer(folder.resolve("till"), "demo").sharing(SharedKey.parse(KEY))));
+        till.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                .close();
         int port = freePort();
-        closing(HttpListener.find().start(till, new HttpOptions(LOOPBACK, port, "a key for these tests", "another token")));
+        closing(HttpListener.find()
+                .start(till, new HttpOptions(LOOPBACK, port, "a key for these tests", "another token")));
         till.sync().start(List.of(), List.of());
         Ditto sameKey = peer("same", KEY);
         Ditto otherKey = peer("other", SharedKey.generatePem());

@@ -1,6 +1,8 @@
 package io.ibid.core.query.data;
 
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
 
 /**
  * Which documents a restricted statement may read and write. The answers depend on the collection and the id alone, so they hold for every
@@ -19,4 +21,14 @@ public interface DocumentAccess {
     boolean readsEverything();
 
     boolean mayWrite(String collection, DocumentId id);
+
+    /** The {@code system:} collections that can be read without {@link #readsEverything}. By default, those that describe only collections. */
+    default List<String> systemNames() {
+        return List.of("all_collections", "collections", "dual", "indexes");
+    }
+
+    /** Whether a row of one of the {@link #systemNames} is shown. A row about an unreadable collection is hidden in any case. */
+    default boolean mayReadSystemRow(String name, Value.Struct row) {
+        return true;
+    }
 }

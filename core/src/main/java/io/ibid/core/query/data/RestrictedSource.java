@@ -22,9 +22,6 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
     private static final double EQUAL_KEY_SHARE = 0.01;
     private static final double BOUND_SHARE = 0.2;
 
-    /** The {@code system:} collections that can be filtered. The others describe the server, other users' statements and other devices. */
-    private static final List<String> SYSTEM_NAMES = List.of("all_collections", "collections", "dual", "indexes");
-
     @Override
     public Rows scan(String collection, Span ids, boolean reverse, Typing typing) {
         if (!access.mayReadSome(collection)) {
@@ -100,24 +97,28 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         if (access.readsEverything()) {
             return source.system(name);
         }
-        if (!SYSTEM_NAMES.contains(name)) {
+        if (!access.systemNames().contains(name)) {
             throw new IbidException(
                     ErrorCode.PERMISSION_DENIED,
                     "Cannot read system:" + name + ": a credential that may not read everything can read only system:"
-                            + String.join(", system:", SYSTEM_NAMES));
+                            + String.join(", system:", access.systemNames()));
         }
         List<Value.Struct> rows = source.system(name);
-        return rows == null ? null : rows.stream().filter(this::isListed).toList();
+        return rows == null
+                ? null
+                : rows.stream()
+                        .filter(row -> access.mayReadSystemRow(name, row) && isListed(row))
+                        .toList();
     }
 
-    /** Whether a row that describes a collection or an index is shown. */
+    /** Whether a row that is about a collection or an index is shown. */
     private boolean isListed(Value.Struct row) {
-        if (row.get("collection") instanceof Value.Text(String indexed)) {
-            return access.mayReadSome(indexed);
+        if (row.get("collection") instanceof Value.Text(String collection)) {
+            return access.mayReadSome(collection);
         }
         if (row.get("name") instanceof Value.Text(String name)) {
             return row.get("datasource").equals(Value.of("system"))
-                    ? SYSTEM_NAMES.contains(name)
+                    ? access.systemNames().contains(name)
                     : access.mayReadAll(name) || hasReadableDocument(name);
         }
         return true;
@@ -131,7 +132,7 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
 
     @Override
     public List<String> systemNames() {
-        return access.readsEverything() ? source.systemNames() : SYSTEM_NAMES;
+        return access.readsEverything() ? source.systemNames() : access.systemNames();
     }
 
     private static final class NoRows implements Rows {

@@ -37,7 +37,8 @@ final class ServiceRecords {
 
     ServiceRecords(Discovery.Service service, List<InetAddress> addresses) throws IOException {
         this.service = service;
-        this.addresses = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
+        this.addresses =
+                addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
         this.records = records(TTL_SECONDS);
         DNSOutgoing question = new DNSOutgoing(DNSConstants.FLAGS_QR_QUERY);
         question.addQuestion(DNSQuestion.newQuestion(SERVICE_TYPE, DNSRecordType.TYPE_PTR, CLASS_IN, false));

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.remote;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
@@ -66,7 +67,7 @@ public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable 
     }
 
     @Override
-    public Runnable start(RemoteRequest request, Consumer<RemoteResponse> done) {
+    public Runnable start(RemoteRequest request, Grant requester, Consumer<RemoteResponse> done) {
         ParameterValues values = database.parameters().current();
         if (!values.get(Catalogue.ENABLE_REMOTE_QUERY)) {
             done.accept(new RemoteResponse.Failed(
@@ -74,21 +75,29 @@ public final class RemoteQueryExecutor implements RequestHandler, AutoCloseable 
                     "this device does not run remote queries: enable_remote_query is false there"));
             return () -> {};
         }
+        Caller caller = requester.isServer() || values.get(Catalogue.REMOTE_QUERY_TRUST_PEERS)
+                ? Caller.SERVER
+                : Caller.SMALL_PEER;
         AtomicBoolean cancelled = new AtomicBoolean();
-        threads.execute(() -> {
-            RemoteResponse response = run(request, values, cancelled::get);
+        Runnable task = () -> {
+            RemoteResponse response = run(request, caller, values, cancelled::get);
             loop.runSoonWhileOpen(() -> done.accept(response));
-        });
-        return () -> cancelled.set(true);
+        };
+        threads.execute(task);
+        return () -> {
+            cancelled.set(true);
+            threads.remove(task); // a cancelled request no longer counts against the limits, so it must not stay queued
+        };
     }
 
-    private RemoteResponse run(RemoteRequest request, ParameterValues values, BooleanSupplier cancelled) {
+    private RemoteResponse run(
+            RemoteRequest request, Caller caller, ParameterValues values, BooleanSupplier cancelled) {
         long bytesMax = values.get(Catalogue.REMOTE_QUERY_RESPONSE_SIZE_LIMIT_BYTES);
         ExecuteOptions how = new ExecuteOptions(
                 request.strict(),
                 TimeUnit.SECONDS.toMillis(values.get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS)),
                 cancelled,
-                Caller.SERVER);
+                caller);
         try (Execution execution = statements.execute(request.statement(), request.arguments(), how)) {
             ResponseRows.Writer rows = new ResponseRows.Writer();
             for (ResultRow row = execution.next(); row != null; row = execution.next()) {

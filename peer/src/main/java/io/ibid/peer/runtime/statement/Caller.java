@@ -10,8 +10,10 @@ public enum Caller {
     HTTP_READWRITE("http_api"),
     /** One with a key of the role {@code read}: reads documents. */
     HTTP_READONLY("http_api"),
-    /** The server of this device, with a remote query: reads. */
-    SERVER("remote_query");
+    /** The remote query of a server, or of a peer that this device trusts like one: reads everything. */
+    SERVER("remote_query"),
+    /** The remote query of any other peer: reads what {@link SmallPeerAccess} allows. */
+    SMALL_PEER("remote_query");
 
     private final String requestType;
 

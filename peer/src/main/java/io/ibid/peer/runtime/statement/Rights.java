@@ -83,7 +83,7 @@ public record Rights(boolean server, boolean inMemory) {
                             ErrorCode.PERMISSION_DENIED, kind.text() + " needs a key of the role write or admin");
                 }
             }
-            case SERVER -> {
+            case SERVER, SMALL_PEER -> {
                 if (kind != StatementKind.SELECT && kind != StatementKind.EXECUTE_FUNCTION) {
                     throw statement.refusal(
                             "a remote query must be SELECT, EXPLAIN SELECT, PROFILE SELECT or EXECUTE FUNCTION");

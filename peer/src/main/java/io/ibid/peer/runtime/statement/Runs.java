@@ -8,6 +8,7 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class Runs {
     Statement prepare(String text, ExecuteOptions how) {
         Statement statement =
                 StatementThread.prepare(text, () -> database.statements().prepare(text, options(how)));
-        return rights.authorize(statement, how);
+        return authorize(statement, how);
     }
 
     Request begin(String text, ExecuteOptions how) {
@@ -43,7 +44,16 @@ final class Runs {
     Statement prepare(Request request, String text, ExecuteOptions how) {
         Statement statement =
                 StatementThread.prepare(text, () -> database.statements().prepare(request, text, options(how)));
-        return rights.authorize(statement, how);
+        return authorize(statement, how);
+    }
+
+    private Statement authorize(Statement statement, ExecuteOptions how) {
+        Statement authorized = rights.authorize(statement, how);
+        if (how.caller() != Caller.SMALL_PEER) {
+            return authorized;
+        }
+        SyncScopes scopes = database.parameters().current().get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
+        return new SmallPeerAccess(scopes).restrict(authorized);
     }
 
     /** What the running statements have taken together, bytes. */

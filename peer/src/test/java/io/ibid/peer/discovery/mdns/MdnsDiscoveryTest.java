@@ -1,6 +1,5 @@
 package io.ibid.peer.discovery.mdns;
 
-import java.util.ArrayList;
 import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_INTERFACES;
 import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.net.StandardSocketOptions;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
