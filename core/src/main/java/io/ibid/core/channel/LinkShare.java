@@ -28,6 +28,12 @@ public final class LinkShare {
         link.send(frame);
     }
 
+    /** See {@link ChannelLink#sendBulk}. */
+    public void sendBulk(byte[] frame) {
+        queuedBytes += frame.length;
+        link.sendBulk(frame);
+    }
+
     /** The link has sent everything that was queued. */
     public void drained() {
         queuedBytes = 0;

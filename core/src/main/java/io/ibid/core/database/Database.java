@@ -139,7 +139,8 @@ public final class Database {
         this.routedQueries = new RoutedQueries(
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
-        List.of(attachments, presence, remoteQueries, revocations, circuits).forEach(sync::addSideChannel);
+        // Earlier channels get the room of a paced link first, and a remote query must not wait for a whole attachment.
+        List.of(circuits, attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();

@@ -86,13 +86,21 @@ final class CircuitPeer implements SideChannel.Handler {
         isPumping = true;
         for (admitWaiting(); !ready.isEmpty() && share.hasRoom(); admitWaiting()) {
             Leg leg = ready.removeFirst();
-            CircuitMessage message = leg.poll();
+            CircuitMessage message = leg.poll(link.bulkAllowance());
             if (message != null) {
-                share.send(message.frame());
+                send(message);
                 schedule(leg);
             }
         }
         isPumping = false;
+    }
+
+    private void send(CircuitMessage message) {
+        if (message instanceof CircuitMessage.Data) {
+            share.sendBulk(message.frame());
+        } else {
+            share.send(message.frame());
+        }
     }
 
     private void admitWaiting() {
@@ -133,6 +141,8 @@ final class CircuitPeer implements SideChannel.Handler {
     @Override
     public void drained() {
         share.drained();
+        ready.addAll(outgoing.values()); // any leg may have waited for pacing
+        ready.addAll(incoming.values());
         pump();
     }
 

@@ -41,6 +41,7 @@ final class Leg {
     private Phase phase;
     private @Nullable Listener listener;
     private long sendCredit = RouteThreshold.CIRCUIT_WINDOW_BYTES.value();
+    private long sentBytes;
     /** What the remote peer has sent and has not been given credit for. */
     private long uncreditedBytes;
     /** The part of {@link #uncreditedBytes} that is no longer held. */
@@ -129,15 +130,19 @@ final class Leg {
         }
     }
 
-    /** The next message for the link; null if there is none now. */
+    /**
+     * The next message for the link; null if there is none now.
+     *
+     * @param bulkAllowance the bytes for which the link's pacing has room
+     */
     @Nullable
-    CircuitMessage poll() {
+    CircuitMessage poll(int bulkAllowance) {
         return switch (phase) {
             case Phase.Opening(List<PeerKey> onward) -> {
                 phase = new Phase.Open();
                 yield new CircuitMessage.Open(number, onward);
             }
-            case Phase.Open open -> pollOpen();
+            case Phase.Open open -> pollOpen(bulkAllowance);
             case Phase.Closing(CircuitEnd end) -> {
                 phase = new Phase.Closed();
                 peer.remove(this);
@@ -147,18 +152,23 @@ final class Leg {
         };
     }
 
-    private @Nullable CircuitMessage pollOpen() {
+    private @Nullable CircuitMessage pollOpen(int bulkAllowance) {
         if (consumedBytes > RouteThreshold.CIRCUIT_WINDOW_BYTES.value() / 4) {
             CircuitMessage credit = new CircuitMessage.Credit(number, consumedBytes);
             uncreditedBytes -= consumedBytes;
             consumedBytes = 0;
             return credit;
         }
-        int size = (int) RouteThreshold.CIRCUIT_FRAME_BYTES.cap(Math.min(outgoing.size(), sendCredit));
+        long allowance = RouteThreshold.CIRCUIT_UNPACED_BYTES.isReachedBy(sentBytes)
+                ? bulkAllowance
+                : RouteThreshold.CIRCUIT_UNPACED_BYTES.value() - sentBytes;
+        int size = (int)
+                RouteThreshold.CIRCUIT_FRAME_BYTES.cap(Math.min(outgoing.size(), Math.min(sendCredit, allowance)));
         if (size == 0) {
             return null;
         }
         sendCredit -= size;
+        sentBytes += size;
         CircuitMessage data = new CircuitMessage.Data(number, outgoing.take(size));
         if (listener != null) {
             listener.onSent(size);

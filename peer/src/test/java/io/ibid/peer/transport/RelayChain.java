@@ -100,6 +100,7 @@ final class RelayChain implements Clock, Timers {
         /** What the remote peer gets in place of a frame. */
         Function<byte[], List<byte[]>> tamper = List::of;
 
+        int bulkAllowance = Integer.MAX_VALUE;
         boolean isStalled;
         boolean isDialler;
         private final Deque<byte[]> queue = new ArrayDeque<>();
@@ -117,6 +118,11 @@ final class RelayChain implements Clock, Timers {
             sent.add(frame);
             queue.add(frame);
             events.add(this::deliver);
+        }
+
+        @Override
+        public int bulkAllowance() {
+            return bulkAllowance;
         }
 
         void deliver() {

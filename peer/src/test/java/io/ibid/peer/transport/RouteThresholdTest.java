@@ -72,6 +72,26 @@ class RouteThresholdTest {
     }
 
     @Test
+    void a_large_response_waits_for_the_pacing_of_a_link_and_a_small_one_does_not() {
+        RelayChain.End slow = chain.end(1, 0);
+        slow.bulkAllowance = 0;
+        assertThat(chain.outcome()).isEqualTo("rows");
+
+        slow.sent.clear();
+        chain.responder = done -> done.accept(new RemoteResponse.Rows(new byte[100_000]));
+        chain.send();
+        assertThat(chain.responses).isEmpty();
+        assertThat(slow.sentBytes()).isLessThan(4_200);
+
+        slow.sent.clear();
+        slow.bulkAllowance = 1_000;
+        slow.handler.drained();
+        chain.run();
+        assertThat(chain.lastOutcome()).isEqualTo("rows");
+        assertThat(slow.sent).allMatch(frame -> frame.length < 1_010);
+    }
+
+    @Test
     void tiny_frames_carry_the_same_response() {
         try (Tuning.Scope tiny = Tuning.tiny(1).recordingTo(COVERAGE).install()) {
             byte[] body = new byte[200_000];
