@@ -1,5 +1,6 @@
 package io.ibid.core.live;
 
+import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import java.util.ArrayList;

@@ -19,7 +19,9 @@ import io.ibid.core.threshold.ChannelThreshold;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +48,8 @@ public final class Presence implements SideChannel {
     private final CoalescingTimer relayTimer;
     private final CoalescingTimer graphTimer;
     private final CoalescingTimer expiryTimer;
-    /** The links of the graph, oldest first. */
-    private final List<ChannelLink> links = new ArrayList<>();
+    /** The links of the graph by neighbour, oldest first. */
+    private final Map<PeerKey, List<ChannelLink>> links = new TreeMap<>();
 
     private final List<PresencePeer> peers = new ArrayList<>();
     private final List<ServerReport> servers = new ArrayList<>();
@@ -234,20 +236,18 @@ public final class Presence implements SideChannel {
     }
 
     void addNeighbour(ChannelLink link) {
-        links.add(link);
+        links.computeIfAbsent(link.peerKey(), first -> new ArrayList<>(1)).add(link);
         roster.setNeighbour(link.peerKey(), link.transport(), clock.monotonicMs());
         onOwnChange();
     }
 
     /** Of several links to one peer, the graph shows the newest. */
     void removeNeighbour(ChannelLink link) {
-        links.remove(link);
-        String remaining = links.reversed().stream()
-                .filter(other -> other.peerKey().equals(link.peerKey()))
-                .map(ChannelLink::transport)
-                .findFirst()
-                .orElse(null);
+        List<ChannelLink> others = Objects.requireNonNull(links.get(link.peerKey()));
+        others.remove(link);
+        String remaining = others.isEmpty() ? null : others.getLast().transport();
         if (remaining == null) {
+            links.remove(link.peerKey());
             verifier.discard(link.peerKey());
         }
         roster.setNeighbour(link.peerKey(), remaining, clock.monotonicMs());
@@ -323,7 +323,7 @@ public final class Presence implements SideChannel {
 
     /** Publishing visits every known peer, so a large mesh does it after a delay that grows with its size. */
     private void onGraphChange() {
-        int size = roster.size();
+        int size = Math.max(roster.size(), links.size());
         if (ChannelThreshold.PRESENCE_PROMPT_PEERS.isExceededBy(size)) {
             graphTimer.schedule(ChannelThreshold.PRESENCE_GRAPH_DELAY_MS.cap(size));
         } else {

@@ -44,6 +44,20 @@ final class ConditionFilter implements RowFilter {
         }
     }
 
+    /** The value of an expression that reads no row; null if its evaluation fails. */
+    static @Nullable Value constant(Expression bound, String text, Value.Struct arguments) {
+        try {
+            ConditionFilter filter = new ConditionFilter(bound, text, arguments);
+            return filter.condition.evaluate(filter.newScope());
+        } catch (IbidException failure) {
+            return null;
+        }
+    }
+
+    private Scope newScope() {
+        return new Scope(layout, parameters, new FilterLimits(), caches);
+    }
+
     /** Whether the condition is TRUE whatever the row is. */
     boolean holdsAlways() {
         return condition instanceof Evaluator.Constant(Value value) && value.equals(Value.TRUE);
@@ -52,7 +66,7 @@ final class ConditionFilter implements RowFilter {
     /** A condition that cannot be evaluated within {@link FilterLimits} does not hold. */
     @Override
     public boolean matches(Row row) {
-        Scope scope = new Scope(layout, parameters, new FilterLimits(), caches);
+        Scope scope = newScope();
         scope.rows[0] = row;
         try {
             return condition.holds(scope);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,17 @@ final class Criteria {
             default -> null;
         };
         return criteria == null || QueryThreshold.CONDITION_CRITERIA.isExceededBy(criteria.size()) ? null : criteria;
+    }
+
+    /** The result of {@link #of}, and then the other equalities of a conjunction, each of which would do as well. Empty if there is none. */
+    List<List<Criterion>> alternatives(Expression condition) {
+        List<Expression> operands = condition instanceof Expression.And and ? and.operands() : List.of();
+        Stream<List<Criterion>> equalities = operands.stream()
+                .flatMap(operand -> Stream.ofNullable(of(operand)))
+                .filter(criteria -> criteria.stream().allMatch(Criterion.OneOf.class::isInstance));
+        return Stream.concat(Stream.ofNullable(of(condition)), equalities)
+                .distinct()
+                .toList();
     }
 
     private @Nullable List<Criterion> ofAll(List<Expression> operands) {

@@ -57,6 +57,7 @@ public final class SubscriptionQuery implements RowFilter {
     private final int sizeBytes;
     private volatile Value.@Nullable Binary digest;
     private final @Nullable ConditionFilter condition;
+    private final List<List<Criterion>> criteria;
     private final FieldUse read;
     private final List<String> warnings;
 
@@ -65,8 +66,10 @@ public final class SubscriptionQuery implements RowFilter {
             String canonicalText,
             Value.Struct arguments,
             @Nullable ConditionFilter condition,
+            List<List<Criterion>> criteria,
             FieldUse read,
             List<String> warnings) {
+        this.criteria = criteria;
         this.read = read;
         this.warnings = List.copyOf(warnings);
         this.term = term;
@@ -135,6 +138,9 @@ public final class SubscriptionQuery implements RowFilter {
                     canonical,
                     canonicalArguments.build(),
                     condition,
+                    where == null
+                            ? List.of()
+                            : new Criteria(part -> ConditionFilter.constant(part, text, arguments)).alternatives(where),
                     where == null ? FieldUse.NOTHING : FieldUse.of(0, List.of(where)),
                     warnings(term, select.range()));
         }
@@ -259,6 +265,11 @@ public final class SubscriptionQuery implements RowFilter {
         return !term.system() && (condition == null || condition.matches(row));
     }
 
+    /** Alternative lists of criteria. A selected document meets one criterion of each list. Empty if nothing simple can be said. */
+    public List<List<Criterion>> criteria() {
+        return criteria;
+    }
+
     /** The top-level fields that it selects by, without {@code _id}. */
     public SortedSet<String> fields() {
         SortedSet<String> fields = new TreeSet<>();
@@ -279,11 +290,16 @@ public final class SubscriptionQuery implements RowFilter {
         if (read.whole() || fields().stream().anyMatch(name -> last.get(name) instanceof Value.Missing)) {
             return false;
         }
+        return matches(deletedRow(id, last, typing()));
+    }
+
+    /** What conditions see of a deleted document. */
+    public static Row deletedRow(DocumentId id, Value.Struct last, Typing typing) {
         Value.Struct.Builder known = Value.Struct.builder().put("_id", id.value());
         for (int i = 0; i < last.size(); i++) {
             known.put(last.name(i), last.value(i));
         }
-        return matches(StructRow.of(known.build(), typing()));
+        return StructRow.of(known.build(), typing);
     }
 
     public String canonicalText() {

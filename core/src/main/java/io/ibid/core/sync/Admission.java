@@ -84,10 +84,7 @@ final class Admission {
 
     /** Resume tokens are kept by store id. A peer that took another's id could move that token past changes that it may not write. */
     private void rejectIfStoreIsTaken(Session session, RemotePeer remote) {
-        if (!remote.grant().permissions().writesEverything()
-                && peers.all().stream()
-                        .anyMatch(known -> known.storeId().equals(remote.storeId())
-                                && !known.key().equals(remote.peerKey()))) {
+        if (!remote.grant().permissions().writesEverything() && peers.isStoreTaken(remote)) {
             session.fail(FaultCode.DENIED, "store id " + remote.storeId() + " belongs to another peer");
         }
     }

@@ -24,7 +24,10 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.LinkTerms.Origin;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -48,8 +51,12 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private final RecentRejections rejections;
     private final List<SideChannel> sideChannels = new ArrayList<>();
 
-    /** Every session whose link has not closed yet, oldest first. */
-    private final List<Session> sessions = new ArrayList<>();
+    private final CommitDispatcher dispatcher = new CommitDispatcher();
+
+    /** Every session whose link has not closed yet, oldest first, with its number in that order. */
+    private final Map<Session, Long> sessions = new LinkedHashMap<>();
+
+    private long startedSessions;
 
     /** The sessions that have received a valid HELLO, by remote peer, oldest first. */
     private final SortedMap<PeerKey, List<Session>> sessionsByPeer = new TreeMap<>();
@@ -72,6 +79,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     DiscoveredLinks discovered() {
         return discovered;
+    }
+
+    CommitDispatcher dispatcher() {
+        return dispatcher;
     }
 
     void addSideChannel(SideChannel channel) {
@@ -180,17 +191,29 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     private Session newSession(Link link, Origin origin) {
         Session session = new Session(host, this, link, discovered.terms(origin));
-        sessions.add(session);
+        sessions.put(session, startedSessions++);
+        dispatcher.add(session);
         return session;
     }
 
     // ---- the life of a session
 
     @Override
+    public boolean isCrowded() {
+        return dispatcher.isCrowded();
+    }
+
+    @Override
+    public void beforeEvent(Session session) {
+        dispatcher.activate(session);
+    }
+
+    @Override
     public void onHello(Session session, RemotePeer remote, byte[] remoteNonce) {
         List<Session> ofPeer = sessionsByPeer.computeIfAbsent(remote.peerKey(), first -> new ArrayList<>(1));
         ofPeer.add(session);
-        ofPeer.sort(Comparator.comparingInt(sessions::indexOf)); // HELLOs arrive in any order
+        ofPeer.sort(Comparator.comparing(
+                other -> Objects.requireNonNull(sessions.get(other)))); // HELLOs arrive in any order
         discovered.onHello(session, remote);
         admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
         if (session.isEnded()) {
@@ -288,7 +311,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
             dialers.values().forEach(any -> any.onPeerDisconnected(remote.peerKey()));
         }
         if (dialer != null) {
-            dialer.onClosed(session, reason, sessions);
+            dialer.onClosed(session, reason, all());
         }
         discovered.onClosed(session, reason);
         if (remote != null) {
@@ -298,6 +321,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     private void remove(Session session) {
         sessions.remove(session);
+        dispatcher.remove(session);
         RemotePeer remote = session.remote();
         if (remote != null) {
             sessionsByPeer.computeIfPresent(remote.peerKey(), (peer, ofPeer) -> {
@@ -341,13 +365,13 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     // ---- all sessions
 
     /** Returns a copy, because an event may close any session. */
-    @Override
-    public List<Session> all() {
-        return List.copyOf(sessions);
+    List<Session> all() {
+        return List.copyOf(sessions.keySet());
     }
 
     /** Returns a copy of the sessions with this remote peer, oldest first. */
-    List<Session> with(PeerKey peer) {
+    @Override
+    public List<Session> with(PeerKey peer) {
         return List.copyOf(sessionsByPeer.getOrDefault(peer, List.of()));
     }
 
@@ -363,7 +387,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     /** Returns the smallest {@link Sender#deliveredUpTo} of all sessions, or {@link Long#MAX_VALUE} if there is none. */
     long deliveredUpTo() {
-        return sessions.stream()
+        return sessions.keySet().stream()
                 .filter(Session::wasOpened)
                 .mapToLong(session -> session.sender().deliveredUpTo())
                 .min()
@@ -376,7 +400,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
 
     /** Keeps the remote peers of idle sessions from expiring. */
     void markPeersSeen() {
-        sessions.stream()
+        sessions.keySet().stream()
                 .filter(Session::wasOpened)
                 .forEach(session -> session.progress().markSeen());
     }

@@ -129,6 +129,11 @@ public final class SyncEngine {
         sessions.setInterceptor(faults);
     }
 
+    /** For the simulator: asserts at each commit that it does not concern the sessions that skip it. This visits every session. */
+    public void verifySkippedSessions() {
+        sessions.dispatcher().verifySkippedSessions();
+    }
+
     /** Starts dialing and accepting connections. */
     public void start() {
         startedAtMs = host.env().clock().monotonicMs();
@@ -245,7 +250,7 @@ public final class SyncEngine {
         host.recentChanges().add(commit);
         host.peers().onCommit(commit);
         status.scheduleRefresh();
-        sessions.all().forEach(session -> session.onCommit(commit));
+        sessions.dispatcher().onCommit(commit);
     }
 
     private void onSubscriptionsChanged() {
@@ -332,6 +337,11 @@ public final class SyncEngine {
     /** Any thread. The system collections about sync. */
     public List<SystemCollection> systemCollections() {
         return status.systemCollections();
+    }
+
+    /** How often a session was given a commit, since the database was opened. */
+    public long commitDeliveries() {
+        return sessions.dispatcher().deliveries();
     }
 
     /** Visits every session. */

@@ -112,6 +112,10 @@ public enum SyncThreshold implements Threshold {
     IDLE_DICTIONARY_MS(Range.tunable(10_000, 0, 1_000)),
     /** The largest buffer that an empty lane keeps. */
     LANE_BUFFER_BYTES(Range.tunable(64 << 10, 0, 200)),
+    /** Sessions beyond which a commit reaches only those that it concerns, and empty units wait for the keepalive timer. */
+    CROWD_SESSIONS(Range.tunable(16, 0, 1)),
+    /** Tests of conditions that may find the sessions that a commit concerns. A commit that needs more reaches all sessions. */
+    DISPATCH_TESTS(Range.tunable(65_536, 1, 200)),
     /** Entries of the change index that are kept in memory for senders that are up to date. */
     RECENT_CHANGES(Range.tunable(64, 1, 4)),
     /** Entries of the change index that a sender reads before it yields the loop. */

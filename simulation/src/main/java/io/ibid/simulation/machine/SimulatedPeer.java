@@ -268,6 +268,7 @@ public final class SimulatedPeer {
                             ablation,
                             new Parameters(isServer, parameters),
                             config));
+            database.sync().verifySkippedSessions();
             applyLogin();
             if (!ablation.switches().isEmpty()) {
                 database.sync().intercept(new InjectedFaults(ablation, this, database.writer()));

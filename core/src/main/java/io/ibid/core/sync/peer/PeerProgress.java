@@ -140,7 +140,7 @@ public final class PeerProgress {
         }
         lastSeenMs = registry.clock().wallMs();
         isDirty = true;
-        registry.onProgressChanged();
+        registry.onProgressChanged(this);
     }
 
     /** @param lastContentMs the wall time of the session's last unit with content; 0 for none */
@@ -155,7 +155,7 @@ public final class PeerProgress {
 
     public void setLastError(String error) {
         lastError = error;
-        registry.onStatusChanged();
+        registry.onStatusChanged(this);
     }
 
     /**

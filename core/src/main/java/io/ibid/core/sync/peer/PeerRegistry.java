@@ -21,12 +21,12 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +42,13 @@ public final class PeerRegistry {
     private final Runnable onStatusChanged;
     private final CoalescingTimer setAsideSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
+
+    /** How many known peers have each store. More than one only if a folder was copied. */
+    private final SortedMap<StoreId, Integer> peersByStore = new TreeMap<>();
+
+    /** The peers whose status rows are out of date, including those that have expired. */
+    private Set<PeerKey> staleStatus = new LinkedHashSet<>();
+
     private final SetAsideIndex setAside = new SetAsideIndex();
     private final Traffic traffic = new Traffic();
 
@@ -69,7 +76,7 @@ public final class PeerRegistry {
                 hadServer = true;
             } else {
                 PeerProgress peer = PeerProgress.load(this, row, opened);
-                byKey.put(peer.key(), peer);
+                add(peer);
                 setAside.put(peer.key(), peer.setAside());
             }
         }
@@ -77,7 +84,29 @@ public final class PeerRegistry {
 
     /** Adds or updates a peer whose session was admitted. */
     public void register(RemotePeer remote) {
-        byKey.computeIfAbsent(remote.peerKey(), key -> newProgress(remote)).onHello(remote);
+        PeerProgress known = byKey.get(remote.peerKey());
+        PeerProgress peer = known == null ? add(newProgress(remote)) : known;
+        countStore(peer.storeId(), -1);
+        countStore(remote.storeId(), 1);
+        peer.onHello(remote);
+    }
+
+    private PeerProgress add(PeerProgress peer) {
+        byKey.put(peer.key(), peer);
+        countStore(peer.storeId(), 1);
+        invalidateStatus(peer.key());
+        return peer;
+    }
+
+    private void countStore(StoreId store, int change) {
+        peersByStore.merge(store, change, (before, added) -> before + added == 0 ? null : before + added);
+    }
+
+    /** Whether a known peer with another key has the remote peer's store id. */
+    public boolean isStoreTaken(RemotePeer remote) {
+        PeerProgress known = byKey.get(remote.peerKey());
+        int own = known != null && known.storeId().equals(remote.storeId()) ? 1 : 0;
+        return peersByStore.getOrDefault(remote.storeId(), 0) > own;
     }
 
     private PeerProgress newProgress(RemotePeer remote) {
@@ -130,6 +159,20 @@ public final class PeerRegistry {
         setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byKey.get(key))));
     }
 
+    // ---- status rows
+
+    /** Has the next refresh of the status rebuild this peer's rows. Does not schedule one. */
+    public void invalidateStatus(PeerKey peer) {
+        staleStatus.add(peer);
+    }
+
+    /** Returns the peers that were invalidated since the last call. */
+    public Set<PeerKey> takeStaleStatus() {
+        Set<PeerKey> stale = staleStatus;
+        staleStatus = new LinkedHashSet<>();
+        return stale;
+    }
+
     // ---- questions about all peers
 
     /** The commit up to which some server has confirmed to this process all that goes to servers; 0 for none. */
@@ -177,6 +220,8 @@ public final class PeerRegistry {
         for (PeerProgress peer : List.copyOf(byKey.values())) {
             if (peer.checkExpired(cutoffMs, nowMs)) {
                 byKey.remove(peer.key());
+                countStore(peer.storeId(), -1);
+                invalidateStatus(peer.key());
                 setAside.put(peer.key(), SetAside.NONE);
                 puts.add(Acknowledgement.removal(peer.key().bytes()));
                 puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
@@ -189,16 +234,15 @@ public final class PeerRegistry {
         expireTokens(cutoffMs, puts);
         write(puts);
         save();
-        onStatusChanged();
+        onStatusChanged.run();
     }
 
     /** Drops old tokens of stores that no known peer has, which includes the former stores of restored peers. */
     private void expireTokens(long cutoffMs, List<SidePut> puts) {
-        SortedSet<StoreId> knownStores = new TreeSet<>();
-        byKey.values().forEach(peer -> knownStores.add(peer.storeId()));
+
         try (Published now = published.get()) {
             now.tokens().forEach((store, token) -> {
-                if (!knownStores.contains(store) && lastAntiEntropyMs(token) <= cutoffMs) {
+                if (!peersByStore.containsKey(store) && lastAntiEntropyMs(token) <= cutoffMs) {
                     tokens.remove(store);
                     puts.add(SidePut.token(store, null));
                 }
@@ -235,7 +279,7 @@ public final class PeerRegistry {
 
     // ---- for PeerProgress
 
-    void onProgressChanged() {
+    void onProgressChanged(PeerProgress peer) {
         if (!isSaveScheduled) {
             isSaveScheduled = true;
             env.timers().after(SyncThreshold.PEER_STATE_SAVE_MS.startTimer(), () -> {
@@ -243,16 +287,17 @@ public final class PeerRegistry {
                 save();
             });
         }
-        onStatusChanged();
+        onStatusChanged(peer);
     }
 
     void onSetAsideChanged(PeerProgress peer) {
         setAside.update(peer.key(), peer.setAside());
         setAsideSave.schedule(SET_ASIDE_SAVE_DELAY_MS);
-        onStatusChanged();
+        onStatusChanged(peer);
     }
 
-    void onStatusChanged() {
+    void onStatusChanged(PeerProgress peer) {
+        invalidateStatus(peer.key());
         onStatusChanged.run();
     }
 

@@ -3,8 +3,9 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.env.Env;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Chooses whether a sender pushes changes (eager) or only digests of them (lazy), so that in a mesh the changes travel along a tree that
@@ -35,8 +36,8 @@ final class LazyPush {
 
     /** The modes of all sessions of one database. At least one session stays eager. */
     static final class Group {
-        private final List<LazyPush> eager = new ArrayList<>();
-        private final List<LazyPush> lazy = new ArrayList<>();
+        private final Set<LazyPush> eager = new LinkedHashSet<>();
+        private final Set<LazyPush> lazy = new LinkedHashSet<>();
     }
 
     private final ReceiveContext context;

@@ -413,6 +413,11 @@ public final class Receiver {
 
     // ---- status
 
+    /** Whether a CUT is unanswered. Its unit may wait for a commit of another session. */
+    public boolean hasPendingUnit() {
+        return unit.hasPendingCut();
+    }
+
     /** The sender's commit up to which the query is complete, or a negative number. */
     public long completeUpTo(SubscriptionQuery query) {
         ResumeToken token = tokens.current();

@@ -72,6 +72,11 @@ final class OutgoingSetAside {
         return list().contains(key);
     }
 
+    /** Whether nothing is set aside as far as the remote peer knows. */
+    boolean isEmpty() {
+        return announced.isEmpty();
+    }
+
     private void update(SetAsideList list) {
         progress.setSetAside(progress.setAside().withOutgoing(list));
     }

@@ -85,6 +85,11 @@ final class RemoteSubscriptions {
         return queries;
     }
 
+    /** Whether the {@link #queries} are all of them, which is not so for a server. */
+    boolean areAllQueries() {
+        return all.size() == queries.size();
+    }
+
     private RemoteSubscription create(Message.Query added, Published snapshot) {
         if (added.id() == Message.Query.EVERYTHING) {
             // A server that cannot prove its role asks all the same. It is served like a device.

@@ -92,9 +92,13 @@ final class RetainedOffers {
         }
     }
 
+    boolean isCaughtUp() {
+        return scan == Scan.CAUGHT_UP && queued.isEmpty();
+    }
+
     /** Appends the next offers to the live lane. Returns whether nothing is left to offer in this snapshot. */
     boolean offerNext(Published snapshot) {
-        if (scan == Scan.CAUGHT_UP && queued.isEmpty()) {
+        if (isCaughtUp()) {
             return true;
         }
         RetainedDocuments retained = snapshot.retained();

@@ -73,6 +73,11 @@ final class SendLane {
         document = toDocument;
     }
 
+    /** Moves the scan past commits in which the lane would find nothing. */
+    void skipTo(long head) {
+        seek(head, null);
+    }
+
     /** Rescans everything after the commit. That includes documents already taken from the queue, which a scope may have withheld. */
     void rewindTo(long since) {
         if (queue != null) {
@@ -162,6 +167,11 @@ final class SendLane {
 
     int queuedEvictions() {
         return queue == null ? 0 : queue.evictions();
+    }
+
+    /** Whether no document is queued, partly sent, or still to be asked about. */
+    boolean isDrained() {
+        return queuedDocuments() == 0 && stream.isFlushed() && candidates.isEmpty();
     }
 
     private int queuedDocuments() {
@@ -321,12 +331,12 @@ final class SendLane {
         DocumentKey key = entry.key();
         long base = subscriptions.baseCommit(key.collection(), record);
         if (base == LaneSubscriptions.NOT_SELECTED) {
-            context.statistics().countWithheldBySubscription();
+            context.statistics().countWithheldBySubscription(1);
             if (entry.commit() > subscriptions.departuresUnknownAfter(key.collection()) && candidates.add(key)) {
                 enqueueRepair(key);
             }
         } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < oldestTombstoneHour) {
-            context.statistics().countWithheldBySubscription();
+            context.statistics().countWithheldBySubscription(1);
         } else if (entry.commit() > base && !isStaged(entry)) {
             Known known = queue != null && queue.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base);
             stream.append(key, record, known, Delivery.DIGEST_IF_LAZY);

@@ -32,6 +32,16 @@ final class SendPump {
         SCHEDULED
     }
 
+    /** When an empty unit may be closed in a crowded database. */
+    private enum Heartbeat {
+        /** No empty unit is known to wait. */
+        NONE,
+        /** An empty unit waits for the keepalive timer, so that its CUT shares a frame with the PING, or replaces it. */
+        DEFERRED,
+        /** The keepalive timer has fired since. */
+        ALLOWED
+    }
+
     private final SendContext context;
     private final SessionContext session;
     private final RemoteSubscriptions subscriptions;
@@ -42,6 +52,10 @@ final class SendPump {
     private final HeldInquiry inquiry;
 
     private State state = State.STOPPED;
+    private Heartbeat heartbeat = Heartbeat.NONE;
+
+    /** The newest commit that the live lane has reached. */
+    private long scannedUpTo;
 
     /** Whether a step has left work undone because the link's queue was full. */
     private boolean wakesOnDrain;
@@ -130,6 +144,36 @@ final class SendPump {
         }
     }
 
+    // ---- skipping commits
+
+    /** Whether a step would have nothing to send but a heartbeat. */
+    boolean isCaughtUp() {
+        SendLane live = lanes.live();
+        return state == State.IDLE
+                && scannedUpTo == unit.head()
+                && unit.lastCut() > 0
+                && !lanes.hasBackfill()
+                && !live.subscriptions().isIncomplete()
+                && live.isDrained()
+                && !hasContent()
+                && !departures.hasUnchecked()
+                && !inquiry.isPending()
+                && retained.isCaughtUp();
+    }
+
+    void skipTo(long commit) {
+        lanes.live().skipTo(commit);
+        scannedUpTo = commit;
+        heartbeat = Heartbeat.DEFERRED;
+    }
+
+    void sendDeferredHeartbeat() {
+        if (heartbeat == Heartbeat.DEFERRED && state != State.STOPPED) {
+            heartbeat = Heartbeat.ALLOWED;
+            step();
+        }
+    }
+
     // ---- one step
 
     /** The lanes advance only when every commit has been checked for departures, so a CUT never passes an unchecked commit. */
@@ -194,6 +238,9 @@ final class SendPump {
             } else if (!lane.isBlocked()) {
                 wake();
             }
+        }
+        if (atHead.contains(lanes.live())) {
+            scannedUpTo = snapshot.commitId();
         }
         closeUnitIfReady(snapshot, atHead, areRetainedOffered);
     }
@@ -291,6 +338,10 @@ final class SendPump {
         if (head == unit.lastCut()) {
             return false;
         }
+        if (heartbeat != Heartbeat.ALLOWED && session.isCrowded()) {
+            heartbeat = Heartbeat.DEFERRED;
+            return false;
+        }
         long delayMs = unit.heartbeatDelayMs(context.nowMs());
         if (delayMs > 0) {
             wakeAfter(delayMs);
@@ -313,6 +364,7 @@ final class SendPump {
                 || (backfill != null && backfill.subscriptions().hasReopenedCollection());
         session.send(cut);
         unit.onCut(cut, closesReopened, context.nowMs());
+        heartbeat = Heartbeat.NONE;
         retained.onCut();
         lanes.onCut(head, backfill);
     }

@@ -171,6 +171,10 @@ final class SendUnit {
         return closesReopenedCollection;
     }
 
+    long head() {
+        return head;
+    }
+
     long lastCut() {
         return lastCut;
     }

@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -377,6 +378,51 @@ public final class Sender {
             retained.onEviction();
         }
         pump.onCommit(commit);
+    }
+
+    /**
+     * Whether all subscriptions are complete and nothing is left to send. Until its next event, the sender may then {@linkplain #skipTo skip}
+     * the commits that do not {@linkplain #isConcernedBy concern} it.
+     */
+    public boolean isCaughtUp() {
+        return phase == Phase.STREAMING
+                && subscriptions.areAllQueries()
+                && context.setAside().isEmpty()
+                && pump.isCaughtUp();
+    }
+
+    /** Whether the commit evicts, comes from the remote peer, or changes a document that is selected before or after it. */
+    public boolean isConcernedBy(Commit commit) {
+        if (commit.evicts() || remote.storeId().equals(commit.origin())) {
+            return true;
+        }
+        for (Touch touch : commit.touched()) {
+            for (Published snapshot : List.of(commit.before(), commit.after())) {
+                Record record = snapshot.record(touch.key());
+                if (record != null && lanes.selects(record)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Passes the commits up to this one without reading them. The sender must be caught up, and none of them may concern it.
+     *
+     * @param documents how many documents of the subscribed collections they have changed
+     */
+    public void skipTo(long commit, long documents) {
+        if (commit > unit.head()) {
+            unit.onCommit(commit, true);
+            context.statistics().countWithheldBySubscription(documents);
+            pump.skipTo(commit);
+        }
+    }
+
+    /** Called every few seconds. */
+    public void onTick() {
+        pump.sendDeferredHeartbeat();
     }
 
     /** Handles a change of our sync scopes. A scope that closes applies from the next CHUNK. One that opens causes a rescan. */

@@ -52,8 +52,8 @@ public final class SenderStatistics {
         withheld(collection).byPermission++;
     }
 
-    void countWithheldBySubscription() {
-        withheldBySubscription++;
+    void countWithheldBySubscription(long documents) {
+        withheldBySubscription += documents;
     }
 
     private Withheld withheld(String collection) {

@@ -127,6 +127,8 @@ public final class Session implements Link.Handler, SessionContext {
         if (isEnded()) {
             return;
         }
+        owner.beforeEvent(this);
+        invalidateStatus();
         try {
             requireUnexpiredGrant();
             body.run();
@@ -139,6 +141,12 @@ public final class Session implements Link.Handler, SessionContext {
             }
         } catch (IbidException e) {
             owner.onStoreFailure(this, e);
+        }
+    }
+
+    private void invalidateStatus() {
+        if (wasOpened()) {
+            host.peers().invalidateStatus(progress().key());
         }
     }
 
@@ -195,7 +203,7 @@ public final class Session implements Link.Handler, SessionContext {
         });
     }
 
-    /** Called for each published commit, in order. */
+    /** Called for each published commit in order, except those that the session skips while it is {@linkplain #isIdle idle}. */
     public void onCommit(Commit commit) {
         eventIfOpen(() -> {
             sender().onCommit(commit);
@@ -313,6 +321,7 @@ public final class Session implements Link.Handler, SessionContext {
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();
         sideChannels.open(this, peer);
+        invalidateStatus();
         host.refreshStatus();
     }
 
@@ -385,6 +394,11 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     @Override
+    public boolean isCrowded() {
+        return owner.isCrowded();
+    }
+
+    @Override
     public int bulkAllowance() {
         return Math.min(pacer.allowance(), profile().frameBytes());
     }
@@ -401,7 +415,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     // ---- keepalive
 
-    /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets the receiver start work that is due. */
+    /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
     private void tick() {
         boolean isOpen = phase == Phase.OPEN;
         Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished());
@@ -425,6 +439,7 @@ public final class Session implements Link.Handler, SessionContext {
                         .timers()
                         .after(Math.min(nextCheckMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
                 if (isOpen) {
+                    sender().onTick();
                     receiver().onTick();
                 }
             }
@@ -497,6 +512,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void end(String reason) {
         phase = phase.transitionTo(Phase.ENDED, this);
+        invalidateStatus();
         log.debug("The session with {} has ended: {}", name(), reason);
         release();
     }
@@ -517,6 +533,11 @@ public final class Session implements Link.Handler, SessionContext {
 
     public boolean isOpen() {
         return phase == Phase.OPEN;
+    }
+
+    /** Whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern} the sender. */
+    public boolean isIdle() {
+        return isOpen() && sender().isCaughtUp() && !receiver().hasPendingUnit();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
+import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
@@ -16,6 +17,12 @@ public interface SessionHost {
     ReceiverRegistry receivers();
 
     Interceptor interceptor();
+
+    /** See {@link SessionContext#isCrowded}. */
+    boolean isCrowded();
+
+    /** The session is about to handle an event. If it has skipped commits, its sender must learn that first. */
+    void beforeEvent(Session session);
 
     /** The remote peer has sent a valid HELLO. Fails the session if it must not continue, and otherwise registers the peer. */
     void onHello(Session session, RemotePeer remote, byte[] remoteNonce);

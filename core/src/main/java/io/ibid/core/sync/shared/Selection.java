@@ -2,6 +2,8 @@ package io.ibid.core.sync.shared;
 
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.RecordScan;
@@ -81,8 +83,19 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         if (!record.isTombstone()) {
             return query.matches(record.row(query.typing()));
         }
-        Hint hint = record.hint();
-        return query.matchesDeleted(record.id(), hint == null ? Value.Struct.EMPTY : hint.fields());
+        return query.matchesDeleted(record.id(), lastValues(record));
+    }
+
+    /** The row by which {@link #selects} judges this version. */
+    public static Row row(Record record, Typing typing) {
+        return record.isTombstone()
+                ? SubscriptionQuery.deletedRow(record.id(), lastValues(record), typing)
+                : record.row(typing);
+    }
+
+    private static Value.Struct lastValues(Record tombstone) {
+        Hint hint = tombstone.hint();
+        return hint == null ? Value.Struct.EMPTY : hint.fields();
     }
 
     /** Scans all documents of the collections, selected or not, and passes each with the hash of its key. */

@@ -20,6 +20,9 @@ public interface SessionContext {
 
     LinkProfile profile();
 
+    /** Whether the database has so many sessions that it cannot afford an empty unit for each of them after every commit. */
+    boolean isCrowded();
+
     /** How far the remote peer may be ahead of what we have staged. */
     default long creditBytes(SyncConfig config) {
         return Math.min(config.creditBytes(), profile().creditBytes());

@@ -6,6 +6,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.send.BacklogEstimate;
+import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.send.SenderStatistics;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.threshold.SyncThreshold;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * read, so a peer that is far behind costs nothing until then. Immutable.
  *
  * @param lastReceivedMs the wall time at which the last unit with content was applied; 0 for never
- * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are unknown
+ * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are unknown, or if its session has sent everything
  * @param session null if no session is open
  */
 record PeerStatus(
@@ -88,8 +89,13 @@ record PeerStatus(
                 peer.sentBytes() + (session == null ? 0 : session.link().sentBytes()),
                 peer.receivedBytes() + (session == null ? 0 : session.link().receivedBytes()),
                 peer.lastError(),
-                session == null ? resumePositions(peer) : session.sender().positions(),
+                session == null ? resumePositions(peer) : lanesBehind(session.sender()),
                 session == null ? null : SessionCounters.of(session));
+    }
+
+    /** The lanes of a sender that is caught up do not move while it skips commits, and those hold nothing for the peer. */
+    private static List<BacklogEstimate.Position> lanesBehind(Sender sender) {
+        return sender.isCaughtUp() ? List.of() : sender.positions();
     }
 
     private static List<BacklogEstimate.Position> resumePositions(PeerProgress peer) {

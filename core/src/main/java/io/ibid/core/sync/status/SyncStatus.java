@@ -5,6 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.send.BacklogEstimate;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.shared.SyncHost;
@@ -18,15 +19,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the state of sync as system collections. A moment after something has changed, it copies the state of peers, sessions and
- * dialers on the loop into an immutable snapshot. Any thread can read rows from that.
+ * dialers on the loop into an immutable snapshot. Any thread can read rows from that. Only the peers that have changed are copied anew.
  */
 public final class SyncStatus {
     private static final long REFRESH_DELAY_MS_MIN = 50;
 
-    /** A refresh visits every known peer. The delay grows with their number, so that refreshes take a bounded share of the loop. */
+    /** A refresh copies the list of all known peers. The delay grows with their number, so that refreshes take a bounded share of the loop. */
     private static final int PEERS_PER_DELAY_MS = 20;
 
     /** The connections of a database. Loop only. */
@@ -34,19 +36,33 @@ public final class SyncStatus {
         /** Whether sync is started. */
         boolean isRunning();
 
-        List<Session> all();
+        /** The sessions with a remote peer, oldest first. */
+        List<Session> with(PeerKey peer);
 
         /** The configured addresses; none while sync is stopped. */
         List<AddressStatus> addresses();
     }
 
+    /**
+     * What the status shows of one remote peer.
+     *
+     * @param access null if no session is open
+     * @param totals of its present sessions
+     */
+    private record PeerEntry(
+            PeerStatus status, @Nullable PeerAccess access, SortedMap<String, Long> causalGaps, SyncTotals totals) {}
+
+    /** @param traffic the totals apart from the present sessions */
     private record Snapshot(
-            List<PeerStatus> peers,
+            List<PeerEntry> entries,
             List<AddressStatus> addresses,
             List<SubscriptionStatus> subscriptions,
-            List<PeerAccess> access,
-            SortedMap<String, Long> causalGaps,
-            SyncTotals totals) {}
+            PeerAccess ownAccess,
+            SyncTotals traffic) {
+        List<PeerStatus> peers() {
+            return entries.stream().map(PeerEntry::status).toList();
+        }
+    }
 
     private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source) implements SystemCollection {
         @Override
@@ -60,8 +76,13 @@ public final class SyncStatus {
     private final CoalescingTimer refreshTimer;
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
-    private volatile Snapshot snapshot =
-            new Snapshot(List.of(), List.of(), List.of(), List.of(), Collections.emptySortedMap(), SyncTotals.NONE);
+
+    // Loop only: the entry of every known peer, and the newest open session of those that have one.
+    private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
+    private final SortedMap<PeerKey, Session> open = new TreeMap<>();
+    private boolean wasRunning;
+
+    private volatile Snapshot snapshot;
     private volatile boolean usesMilliseconds;
 
     /** @param statements the options with which inserted subscriptions are parsed */
@@ -73,6 +94,12 @@ public final class SyncStatus {
                 host.subscriptions(), this, host.env().timers(), statements);
         this.degradations =
                 new Degradations(host.config().peerKey(), host.peers().setAside());
+        this.snapshot = new Snapshot(
+                List.of(),
+                List.of(),
+                List.of(),
+                ownAccess(host),
+                SyncTotals.of(host.peers().traffic()));
         refresh();
     }
 
@@ -81,32 +108,49 @@ public final class SyncStatus {
         refreshTimer.schedule(Math.max(REFRESH_DELAY_MS_MIN, host.peers().all().size() / PEERS_PER_DELAY_MS));
     }
 
-    /** Loop only. */
+    /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
     void refresh() {
-        SortedMap<PeerKey, Session> open = new TreeMap<>();
-        connections.all().stream()
-                .filter(Session::isOpen)
-                .forEach(session -> open.put(session.progress().key(), session));
-        SortedMap<String, Long> gaps = new TreeMap<>();
-        for (Session session : open.values()) {
-            session.sender().statistics().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
-            session.receiver().refusals().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+        if (connections.isRunning() != wasRunning) {
+            wasRunning = connections.isRunning();
+            entries.keySet().forEach(host.peers()::invalidateStatus);
         }
+        host.peers().takeStaleStatus().forEach(this::refreshEntry);
         snapshot = new Snapshot(
-                host.peers().all().stream()
-                        .map(peer -> PeerStatus.of(peer, open.get(peer.key()), connections.isRunning()))
-                        .toList(),
+                List.copyOf(entries.values()),
                 connections.addresses(),
                 host.subscriptions().queries().stream()
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
-                Stream.concat(Stream.of(ownAccess()), open.values().stream().map(PeerAccess::of))
-                        .toList(),
-                Collections.unmodifiableSortedMap(gaps),
-                SyncTotals.of(host.peers().traffic(), connections.all()));
+                ownAccess(host),
+                SyncTotals.of(host.peers().traffic()));
     }
 
-    private PeerAccess ownAccess() {
+    private void refreshEntry(PeerKey key) {
+        PeerProgress peer = host.peers().find(key);
+        List<Session> sessions = connections.with(key);
+        open.remove(key);
+        if (peer == null) {
+            entries.remove(key);
+            return;
+        }
+        sessions.stream().filter(Session::isOpen).forEach(session -> open.put(key, session));
+        Session newest = open.get(key);
+        entries.put(
+                key,
+                new PeerEntry(
+                        PeerStatus.of(peer, newest, connections.isRunning()),
+                        newest == null ? null : PeerAccess.of(newest),
+                        newest == null ? Collections.emptySortedMap() : causalGaps(newest),
+                        SyncTotals.of(sessions)));
+    }
+
+    private static SortedMap<String, Long> causalGaps(Session session) {
+        SortedMap<String, Long> gaps = session.sender().statistics().gaps();
+        session.receiver().refusals().gaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+        return gaps.isEmpty() ? Collections.emptySortedMap() : gaps;
+    }
+
+    private static PeerAccess ownAccess(SyncHost host) {
         return new PeerAccess(
                 host.config().peerKey(),
                 true,
@@ -121,7 +165,11 @@ public final class SyncStatus {
 
     /** By collection, how many documents the open sessions have withheld from remote peers or refused from them. */
     public SortedMap<String, Long> causalGaps() {
-        return snapshot.causalGaps();
+        SortedMap<String, Long> gaps = new TreeMap<>();
+        for (PeerEntry entry : snapshot.entries()) {
+            entry.causalGaps().forEach((name, count) -> gaps.merge(name, count, Long::sum));
+        }
+        return gaps;
     }
 
     /** The configured addresses; none while sync is stopped. */
@@ -130,7 +178,8 @@ public final class SyncStatus {
     }
 
     public SyncTotals totals() {
-        return snapshot.totals();
+        Snapshot current = snapshot;
+        return current.entries().stream().map(PeerEntry::totals).reduce(current.traffic(), SyncTotals::plus);
     }
 
     public SystemCollection degradations() {
@@ -160,7 +209,11 @@ public final class SyncStatus {
     }
 
     private List<Value.Struct> accessRows() {
-        return snapshot.access().stream().map(PeerAccess::row).toList();
+        Snapshot current = snapshot;
+        Stream<PeerAccess> remote = current.entries().stream().flatMap(entry -> Stream.ofNullable(entry.access()));
+        return Stream.concat(Stream.of(current.ownAccess()), remote)
+                .map(PeerAccess::row)
+                .toList();
     }
 
     private List<Value.Struct> peerRows() {

@@ -20,15 +20,26 @@ public record SyncTotals(
         long unacknowledgedDocuments,
         long slowestCommit) {
 
-    static final SyncTotals NONE = new SyncTotals(0, 0, 0, 0, 0, 0, Long.MAX_VALUE);
+    /** All documents, and the bytes of the sessions that have closed. */
+    static SyncTotals of(Traffic traffic) {
+        return new SyncTotals(
+                0,
+                traffic.sentDocuments(),
+                traffic.receivedDocuments(),
+                traffic.closedSentBytes(),
+                traffic.closedReceivedBytes(),
+                0,
+                Long.MAX_VALUE);
+    }
 
-    static SyncTotals of(Traffic traffic, Collection<Session> all) {
-        long sentBytes = traffic.closedSentBytes();
-        long receivedBytes = traffic.closedReceivedBytes();
+    /** The share of sessions that have not closed. */
+    static SyncTotals of(Collection<Session> sessions) {
+        long sentBytes = 0;
+        long receivedBytes = 0;
         long unacknowledged = 0;
         long slowest = Long.MAX_VALUE;
         int open = 0;
-        for (Session session : all) {
+        for (Session session : sessions) {
             if (session.wasOpened()) {
                 sentBytes += session.link().sentBytes();
                 receivedBytes += session.link().receivedBytes();
@@ -39,13 +50,17 @@ public record SyncTotals(
                 slowest = Math.min(slowest, session.progress().syncedUpTo());
             }
         }
+        return new SyncTotals(open, 0, 0, sentBytes, receivedBytes, unacknowledged, slowest);
+    }
+
+    SyncTotals plus(SyncTotals other) {
         return new SyncTotals(
-                open,
-                traffic.sentDocuments(),
-                traffic.receivedDocuments(),
-                sentBytes,
-                receivedBytes,
-                unacknowledged,
-                slowest);
+                sessions + other.sessions,
+                sentDocuments + other.sentDocuments,
+                receivedDocuments + other.receivedDocuments,
+                sentBytes + other.sentBytes,
+                receivedBytes + other.receivedBytes,
+                unacknowledgedDocuments + other.unacknowledgedDocuments,
+                Math.min(slowestCommit, other.slowestCommit));
     }
 }

@@ -1,12 +1,11 @@
-package io.ibid.core.live;
+package io.ibid.core.query;
 
-import io.ibid.core.query.Criterion;
-import io.ibid.core.query.LiveReading;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * known. It may name a query several times, and one whose condition the document does not meet after all, but it leaves none out. Its
  * cost grows with the paths that occur in criteria and with the hits, not with the queries. Confinement: loop.
  */
-final class PredicateIndex<T> {
+public final class PredicateIndex<T> {
 
     /** A value, equal to those that compare as equal with it. */
     private record Key(Value value) {
@@ -49,8 +48,38 @@ final class PredicateIndex<T> {
     private final List<Field<T>> fields = new ArrayList<>();
     private final Set<T> always = new LinkedHashSet<>();
 
+    public boolean isEmpty() {
+        return fields.isEmpty() && always.isEmpty();
+    }
+
+    /**
+     * Chooses among a query's alternatives the one that the fewest other queries share, and the first among equals. So queries for
+     * {@code tenant = 1 AND shop = n} are spread by their shops. Returns null if there is no alternative.
+     */
+    public @Nullable List<Criterion> leastShared(List<List<Criterion>> alternatives) {
+        return alternatives.stream()
+                .min(Comparator.comparingLong(this::sharers))
+                .orElse(null);
+    }
+
+    private long sharers(List<Criterion> criteria) {
+        long sharers = 0;
+        for (Criterion criterion : criteria) {
+            for (Field<T> field : fields) {
+                if (criterion instanceof Criterion.OneOf(Path path, List<Value> values) && field.path.equals(path)) {
+                    for (Value value : values) {
+                        sharers += field.byValue
+                                .getOrDefault(new Key(value), List.of())
+                                .size();
+                    }
+                }
+            }
+        }
+        return sharers;
+    }
+
     /** @param criteria null: every document may have a part in it */
-    void add(T query, @Nullable List<Criterion> criteria) {
+    public void add(T query, @Nullable List<Criterion> criteria) {
         if (criteria == null) {
             always.add(query);
             return;
@@ -82,7 +111,7 @@ final class PredicateIndex<T> {
     }
 
     /** Takes out what {@link #add} has put in with the same criteria. */
-    void remove(T query, @Nullable List<Criterion> criteria) {
+    public void remove(T query, @Nullable List<Criterion> criteria) {
         if (criteria == null) {
             always.remove(query);
             return;
@@ -111,7 +140,7 @@ final class PredicateIndex<T> {
      *
      * @return how many were shown
      */
-    int find(@Nullable Row before, @Nullable Row after, Consumer<T> found) {
+    public int find(@Nullable Row before, @Nullable Row after, Consumer<T> found) {
         if (before == null && after == null) {
             return 0;
         }

@@ -1,4 +1,4 @@
-package io.ibid.core.live;
+package io.ibid.core.query;
 
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;

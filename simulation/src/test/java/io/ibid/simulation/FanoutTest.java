@@ -1,0 +1,189 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server with many devices works only for those that a commit concerns, and the others lose nothing by that. */
+@Tag("slow")
+class FanoutTest {
+    private static final int DEVICES = 24;
+    private static final long KEEPALIVE_MS = 4_100;
+
+    private final Lab lab = new Lab();
+    private final SimulatedPeer server = lab.peer(true);
+    private final List<SimulatedPeer> devices = new ArrayList<>();
+
+    private void connectShops() {
+        connect(FanoutTest::ordersOf);
+    }
+
+    private static String ordersOf(int shop) {
+        return "SELECT * FROM orders WHERE shop = " + shop;
+    }
+
+    private void connect(IntFunction<String> queryOfShop) {
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "orders", "first", "shop", 3));
+        for (int shop = 0; shop < DEVICES; shop++) {
+            devices.add(lab.peer(false));
+            lab.start(devices.getLast(), List.of(server), queryOfShop.apply(shop));
+        }
+        lab.run(1_000);
+    }
+
+    private SyncEngine engine() {
+        return Lab.process(server).database().sync();
+    }
+
+    /** How often a session was given a commit during the scene. */
+    private long deliveriesWhile(Runnable scene) {
+        long before = engine().commitDeliveries();
+        scene.run();
+        lab.run(100);
+        return engine().commitDeliveries() - before;
+    }
+
+    private void insertOrders(int count, int shop) {
+        for (int i = 0; i < count; i++) {
+            String id = "order" + i;
+            lab.write(server, t -> Lab.insert(t, "orders", id, "shop", shop, "tenant", 1));
+            lab.run(100);
+        }
+    }
+
+    private Value.Struct statusOf(int shop) {
+        return Lab.row(server, "sync_peers", devices.get(shop).peerKey().toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shop = %d",
+                "tenant = 1 AND shop = %d",
+                "shop IN (%d, 1000)",
+                "shop >= %1$d AND shop <= %1$d",
+                "shop + 1 = %d + 1"
+            })
+    void a_write_reaches_only_the_session_that_it_concerns(String condition) {
+        connect(shop -> "SELECT * FROM orders WHERE " + condition.formatted(shop));
+
+        assertThat(deliveriesWhile(() -> insertOrders(10, 5))).isEqualTo(10);
+        assertThat(Lab.field(devices.get(5), "orders", "order9", "shop")).isEqualTo("5");
+        assertThat(Lab.knows(devices.get(6), "orders", "order9")).isFalse();
+    }
+
+    @Test
+    void a_write_that_concerns_nobody_reaches_no_session_and_sends_nothing() {
+        connectShops();
+        lab.sent.clear();
+
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.insert(t, "logs", "a", "shop", 5))))
+                .isZero();
+        assertThat(deliveriesWhile(() -> insertOrders(10, 1_000))).isZero();
+        assertThat(lab.sent).isEmpty();
+    }
+
+    @Test
+    void a_document_that_moves_or_is_deleted_reaches_its_former_holder() {
+        connectShops();
+
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.set(t, "orders", "first", "shop", 4))))
+                .isEqualTo(2);
+        assertThat(Lab.field(devices.get(3), "orders", "first", "shop")).isEqualTo("4");
+        assertThat(Lab.field(devices.get(4), "orders", "first", "shop")).isEqualTo("4");
+
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.delete(t, "orders", "first"))))
+                .isEqualTo(1);
+        assertThat(Lab.field(devices.get(4), "orders", "first", "shop")).isEqualTo("nothing");
+    }
+
+    @Test
+    void a_write_of_a_device_reaches_its_own_session_and_the_subscriber() {
+        connectShops();
+
+        assertThat(deliveriesWhile(() -> lab.write(devices.get(1), t -> Lab.insert(t, "orders", "a", "shop", 2))))
+                .isEqualTo(2);
+        assertThat(Lab.field(devices.get(2), "orders", "a", "shop")).isEqualTo("2");
+    }
+
+    @Test
+    void a_new_subscription_replaces_the_indexed_one() {
+        connectShops();
+        insertOrders(1, 100);
+        lab.unsubscribe(devices.get(7), ordersOf(7));
+        lab.subscribe(devices.get(7), ordersOf(100));
+        lab.run(500);
+
+        assertThat(Lab.field(devices.get(7), "orders", "order0", "shop")).isEqualTo("100");
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.insert(t, "orders", "a", "shop", 7))))
+                .isZero();
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.insert(t, "orders", "b", "shop", 100))))
+                .isEqualTo(1);
+        assertThat(Lab.field(devices.get(7), "orders", "b", "shop")).isEqualTo("100");
+    }
+
+    @Test
+    void an_unconcerned_device_has_no_backlog_and_acknowledges_the_head_with_its_next_keepalive() {
+        connectShops();
+        insertOrders(10, 5);
+        assertThat(((Value.Struct) statusOf(6).get("lag")).get("documents")).isEqualTo(Value.of(0));
+
+        lab.sent.clear();
+        lab.run(KEEPALIVE_MS);
+
+        assertThat(lab.labels().stream().filter("CUT"::equals)).hasSizeBetween(DEVICES - 1, DEVICES);
+        assertThat(engine().status().totals().slowestCommit()).isEqualTo(Lab.head(server));
+        assertThat(statusOf(6).get("last_commit_acked")).isEqualTo(Value.of(Lab.head(server)));
+        assertThat(((Value.Struct) statusOf(6).get("withheld")).get("subscription"))
+                .isEqualTo(Value.of(1 + 10));
+    }
+
+    @Test
+    void an_unconcerned_device_resumes_at_the_head_and_skips_commits_at_once() {
+        connectShops();
+        insertOrders(10, 5);
+        lab.run(KEEPALIVE_MS);
+        SyncEngine device = Lab.process(devices.get(6)).database().sync();
+        device.stop();
+        lab.run(100);
+        lab.sent.clear();
+        device.start();
+        lab.run(100);
+
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.insert(t, "orders", "a", "shop", 1_000))))
+                .isZero();
+        assertThat(lab.sent.stream()
+                        .filter(frame -> frame.from().equals(server.address()))
+                        .flatMap(frame -> frame.labels().stream()))
+                .containsOnly("HELLO", "SUBS", "RESUME", "RESUME_OK", "ACK");
+    }
+
+    @Test
+    void a_commit_that_is_too_large_to_match_reaches_every_session() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.DISPATCH_TESTS, 100).install()) {
+            connectShops();
+
+            long deliveries = deliveriesWhile(() -> lab.write(server, t -> {
+                for (int shop = 0; shop < 10; shop++) {
+                    Lab.insert(t, "orders", "order" + shop, "shop", shop);
+                }
+            }));
+
+            assertThat(deliveries).isEqualTo(DEVICES);
+            assertThat(Lab.field(devices.get(9), "orders", "order9", "shop")).isEqualTo("9");
+        }
+    }
+}
