@@ -86,6 +86,7 @@ public final class SmallPeerInfo {
     public void tell(boolean enabled, String object) {
         isEnabled = enabled;
         metadata = object;
+        presence.setHiddenFromServers(!enabled);
         look();
     }
 

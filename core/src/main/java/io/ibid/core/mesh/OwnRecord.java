@@ -59,6 +59,11 @@ final class OwnRecord {
         }
     }
 
+    /** Drops the present record and one that is being signed, so that neither is sent any more. The next one begins a new epoch. */
+    void withdraw() {
+        supersede(new Version(epoch, 0));
+    }
+
     /** The record may have changed. */
     void scheduleUpdate() {
         if (!isScheduled) {

@@ -71,6 +71,10 @@ record PeerRecord(
                 : new PeerRecord(owner, version, description, hasServer, connections, details.withIdentity(null));
     }
 
+    boolean isHiddenFromServers() {
+        return details != null && details.isHiddenFromServers();
+    }
+
     boolean reportsToServer() {
         return hasServer && details != null;
     }

@@ -130,11 +130,19 @@ public final class Presence implements SideChannel {
     }
 
     public void setSyncGroup(long syncGroup) {
-        setDetails(new PeerDetails(syncGroup, details.subscriptions(), details.identity()));
+        setDetails(details.withSyncGroup(syncGroup));
     }
 
     public void setSubscriptions(SubscriptionSummary subscriptions) {
-        setDetails(new PeerDetails(details.syncGroup(), subscriptions, details.identity()));
+        setDetails(details.withSubscriptions(subscriptions));
+    }
+
+    /** Whether this peer asks that its record is reported to no server, by itself or by others. */
+    public void setHiddenFromServers(boolean isHidden) {
+        if (isHidden && !details.isHiddenFromServers()) {
+            ownRecord.withdraw();
+        }
+        setDetails(details.withHiddenFromServers(isHidden));
     }
 
     /**
@@ -367,10 +375,13 @@ public final class Presence implements SideChannel {
     /** The report ends at peers that report to a server themselves, so a record reaches the server a few times at most. */
     private void reportToServers() {
         SignedRecord self = ownRecord.signed();
-        if (self != null && !servers.isEmpty()) {
-            List<SignedRecord> records = new ArrayList<>(List.of(self));
-            records.addAll(roster.region(record -> isMultihop && !record.reportsToServer()));
-            List.copyOf(servers).forEach(server -> server.update(records, !peers.isEmpty()));
+        for (ServerReport server : List.copyOf(servers)) {
+            if (self != null && server.mayReport(self.record())) {
+                List<SignedRecord> records = new ArrayList<>(List.of(self));
+                records.addAll(
+                        roster.region(record -> isMultihop && !record.reportsToServer() && server.mayReport(record)));
+                server.update(records, !peers.isEmpty());
+            }
         }
     }
 

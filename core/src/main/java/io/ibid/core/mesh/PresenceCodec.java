@@ -28,6 +28,7 @@ final class PresenceCodec {
 
     private static final int HAS_SERVER = 1;
     private static final int HAS_DETAILS = 2;
+    private static final int HIDDEN_FROM_SERVERS = 4;
 
     private PresenceCodec() {}
 
@@ -60,7 +61,9 @@ final class PresenceCodec {
                 .bytes(record.owner().bytes())
                 .varint(record.version().epoch())
                 .varint(record.version().sequence())
-                .u8((record.hasServer() ? HAS_SERVER : 0) | (details == null ? 0 : HAS_DETAILS))
+                .u8((record.hasServer() ? HAS_SERVER : 0)
+                        | (details == null ? 0 : HAS_DETAILS)
+                        | (record.isHiddenFromServers() ? HIDDEN_FROM_SERVERS : 0))
                 .text(description.deviceName())
                 .text(description.os())
                 .text(description.release())
@@ -155,7 +158,11 @@ final class PresenceCodec {
         }
         PeerDetails details = (flags & HAS_DETAILS) == 0
                 ? null
-                : new PeerDetails(number(in), SubscriptionSummary.read(in), in.u8() == 0 ? null : Attestation.read(in));
+                : new PeerDetails(
+                        number(in),
+                        SubscriptionSummary.read(in),
+                        in.u8() == 0 ? null : Attestation.read(in),
+                        (flags & HIDDEN_FROM_SERVERS) != 0);
         return new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details);
     }
 

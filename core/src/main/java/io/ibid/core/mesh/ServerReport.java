@@ -22,6 +22,11 @@ final class ServerReport implements SideChannel.Handler {
         this.queue = new RecordQueue(link, presence::record);
     }
 
+    /** A peer that hides after it was reported stays in the report until it leaves. Otherwise the server would keep its outdated links. */
+    boolean mayReport(PeerRecord record) {
+        return !record.isHiddenFromServers() || reported.containsKey(record.owner());
+    }
+
     /**
      * Sends what has changed since the last call. A device that has had no neighbour in this session sends nothing, so a fleet without a mesh
      * costs its server nothing.

@@ -92,11 +92,12 @@ class PresenceCodecTest {
         PeerDetails details = new PeerDetails(
                 7,
                 SubscriptionSummary.NONE,
-                Attestation.of(grant, signed(RECORD).signature()));
+                Attestation.of(grant, signed(RECORD).signature()),
+                true);
         PeerRecord record = new PeerRecord(key(1), RECORD.version(), RECORD.description(), true, List.of(), details);
 
         assertThat(HexFormat.of().formatHex(PresenceCodec.bytes(record)))
-                .contains("ac02" + "02" + "03" + "0474696c6c")
+                .contains("ac02" + "02" + "07" + "0474696c6c")
                 .endsWith("7d" + "00" + "07" + "00" + "01" + "03616e6e" + "a0" + "05" + "06" + "55".repeat(64));
         assertThat(messages(frame(new PresenceMessage.News(signed(record)))))
                 .singleElement()

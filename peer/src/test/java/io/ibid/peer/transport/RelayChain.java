@@ -270,7 +270,7 @@ final class RelayChain implements Clock, Timers {
     }
 
     private PresenceGraph graphOf(Peer own) {
-        PeerDetails details = new PeerDetails(0, SubscriptionSummary.NONE, null);
+        PeerDetails details = new PeerDetails(0, SubscriptionSummary.NONE, null, false);
         PeerDescription description = new PeerDescription("", "", "0.1.0", "{}");
         return new PresenceGraph(
                 false,

@@ -63,6 +63,10 @@ final class RelayedDevicesTest {
     }
 
     private OpenDatabase device(String name, List<String> dials) throws IOException {
+        return device(name, dials, true);
+    }
+
+    private OpenDatabase device(String name, List<String> dials, boolean hasSmallPeerInfo) throws IOException {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder.resolve(name), "demo"));
         devices.add(device);
         device.execute(
@@ -75,6 +79,7 @@ final class RelayedDevicesTest {
         device.sync().logins().use(address, "shops", "token");
         device.sync().logins().login(address, "shops", "token");
         device.mesh().introduce(new PeerDescription(name, "Linux", "1", "{}"));
+        device.mesh().tellServers(hasSmallPeerInfo, "{}");
         device.sync().start(List.of("127.0.0.1:0"), dials);
         return device;
     }
@@ -106,6 +111,25 @@ final class RelayedDevicesTest {
         while (!condition.call()) {
             Thread.sleep(50);
         }
+    }
+
+    @Test
+    void a_device_without_small_peer_info_is_reported_neither_by_itself_nor_by_others() throws Exception {
+        String tillAddress = till.sync().listening().getFirst();
+        device("private tablet", List.of(tillAddress), false);
+        device("private phone", List.of(tillAddress, server.uri("").toString()), false);
+        await(() -> gateway.mesh().graph().others().stream()
+                        .filter(member -> member.description() != null)
+                        .count()
+                == 4);
+        OpenDatabase later = device("later", List.of(tillAddress));
+
+        await(() -> summary(later).startsWith("later, relayed")
+                && summary(devices.get(4)).contains("connected"));
+
+        assertThat(get("/api/v5/mesh").findValuesAsText("deviceName")).noneMatch(name -> name.contains("private"));
+        assertThat(entry(get("/api/v5/mesh").path("nodes"), devices.get(3)).isMissingNode())
+                .isTrue();
     }
 
     @Test
