@@ -11,6 +11,7 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.statement.MemoryContention;
 import io.ibid.peer.runtime.thread.Loop;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,9 @@ public final class Observer implements AutoCloseable {
     private @Nullable LiveQuery query;
     private volatile boolean closed;
 
+    /** Weak, so that it does not keep the rows of an old result. Only one delivery runs at a time. */
+    private WeakReference<@Nullable LiveResult> lastKept = new WeakReference<>(null);
+
     /** @param results accounts for the rows of a query that was run, while the listener has them */
     Observer(
             String text, Evaluation evaluation, MemoryAccount results, Listener listener, Loop loop, Executor threads) {
@@ -108,9 +112,16 @@ public final class Observer implements AutoCloseable {
         if (closed) {
             return;
         }
+        LiveResult kept = query.begin();
+        if (kept != null && lastKept.refersTo(kept)) {
+            // The previous delivery fetched this result while the loop was announcing it.
+            next.run();
+            return;
+        }
+        lastKept = new WeakReference<>(kept);
         Delivery delivery;
         try {
-            delivery = fetch(query);
+            delivery = fetch(kept);
         } catch (RuntimeException | Error e) {
             if (!closed) {
                 listener.failed(text, e);
@@ -138,8 +149,7 @@ public final class Observer implements AutoCloseable {
 
     private record Delivery(Execution result, long reservedBytes) {}
 
-    private Delivery fetch(LiveQuery query) {
-        LiveResult kept = query.begin();
+    private Delivery fetch(@Nullable LiveResult kept) {
         if (kept != null) {
             return new Delivery(delivered(kept.rows(), List.of(), kept.commitId()), 0);
         }
