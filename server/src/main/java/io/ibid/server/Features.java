@@ -39,6 +39,7 @@ import io.ibid.server.auth.WhoAmI;
 import io.ibid.server.console.ConsoleFiles;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.filter.RepeatedRequests;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.metrics.Metrics;
 import io.ibid.server.routing.Filter;
@@ -195,6 +196,7 @@ final class Features {
         filters.add(new FailureAudit(audit));
         filters.add(new Authentication(verifiers));
         filters.addAll(traffic.afterAuthentication());
+        filters.add(new RepeatedRequests());
         if (options.servesConsole()) {
             filters.add(new ConsoleFiles(databases));
         }

@@ -6,6 +6,7 @@ import io.ibid.core.threshold.ListenerThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.api.AttachmentUploadTest;
+import io.ibid.server.filter.RepeatedRequestsTest;
 import io.ibid.server.filter.TrafficPolicyTest;
 import io.ibid.server.http.GzipTest;
 import io.ibid.server.tls.TlsTest;
@@ -41,6 +42,7 @@ class ListenerThresholdTest {
                 GzipTest.stop();
             }
         }
+        RepeatedRequestsTest.repeatedIdsAreRejected(folder.resolve("repeated"), Tuning.production().recordingTo(coverage));
         assertThat(coverage.gaps(ListenerThreshold.values())).isEmpty();
     }
 }

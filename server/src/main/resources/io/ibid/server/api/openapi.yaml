@@ -38,7 +38,7 @@ paths:
       summary: Run one DQL statement as one transaction
       description: A mutation needs the role `write`, and an administrative statement `admin`.
       x-role: read
-      parameters: &afterCommit [{$ref: '#/components/parameters/TransactionId'}]
+      parameters: [{$ref: '#/components/parameters/TransactionId'}, {$ref: '#/components/parameters/RequestId'}]
       requestBody:
         required: true
         content:
@@ -81,7 +81,7 @@ paths:
       tags: [store]
       summary: Stream the results of a SELECT as they change
       x-role: read
-      parameters: *afterCommit
+      parameters: &afterCommit [{$ref: '#/components/parameters/TransactionId'}]
       requestBody:
         required: true
         content:
@@ -701,6 +701,11 @@ components:
       description: The request waits up to 5 s until this commit is visible, and otherwise gets 404.
       schema: &int64 {type: integer, format: int64}
       example: 0
+    RequestId:
+      name: X-Ibid-Request-Id
+      in: header
+      description: A random text. If the server has seen it before, the request is not run and gets 409 `http/repeated-request`. Every route accepts it.
+      schema: {type: string}
 
   headers:
     TransactionId: {description: 'The commit that a write made, or at which a read ran.', required: true, schema: *int64}
