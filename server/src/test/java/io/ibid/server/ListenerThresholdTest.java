@@ -42,7 +42,8 @@ class ListenerThresholdTest {
                 GzipTest.stop();
             }
         }
-        RepeatedRequestsTest.repeatedIdsAreRejected(folder.resolve("repeated"), Tuning.production().recordingTo(coverage));
+        RepeatedRequestsTest.repeatedIdsAreRejected(
+                folder.resolve("repeated"), Tuning.production().recordingTo(coverage));
         assertThat(coverage.gaps(ListenerThreshold.values())).isEmpty();
     }
 }

@@ -63,6 +63,17 @@ class ConsoleAdminTest {
     }
 
     @Test
+    void revoking_the_key_in_use_warns_and_signs_out(ConsoleBrowser browser, Site site) {
+        browser.open(site.withNewKey("own", "admin"), "/admin/keys");
+
+        browser.press("Revoke own");
+        browser.awaitText("You are signed in with it");
+        browser.press("Revoke key");
+
+        browser.awaitText("Sign in to Ibid");
+    }
+
+    @Test
     void providers_are_listed_and_a_login_is_revoked(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/providers");
         browser.awaitText("Development logins");

@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,11 +119,62 @@ class ConsoleEditingTest {
     }
 
     @Test
+    void an_increment_whose_response_is_lost_counts_once() throws IOException {
+        site.execute("INSERT INTO COLLECTION tallies (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 10})");
+        try (PrefixProxy proxy = new PrefixProxy(site)) {
+            browser.open(proxy.site(), "/data/tallies?id=1");
+            browser.press("Edit");
+            data.edit("10", "13");
+            proxy.loseResponseTo("INCREMENT");
+
+            browser.press("Save");
+
+            browser.awaitText("This may or may not have taken effect");
+            browser.awaitText("is now 13");
+            assertThat(data.rows("SELECT n FROM tallies")).isEqualTo("[{'n':13}]");
+            browser.leavePage();
+        }
+    }
+
+    @Test
+    void typed_text_outlasts_any_number_of_escapes() {
+        browser.open(site, "/data/drafts");
+        browser.press("Insert");
+        browser.find("dialog textarea:focus");
+        browser.type("\"_id\": \"kept\"");
+
+        for (int round = 0; round < 3; round++) {
+            browser.type(Keys.ESCAPE);
+            browser.awaitText("Discard your changes?");
+            browser.type(Keys.ESCAPE);
+            browser.awaitNoText("Discard your changes?");
+        }
+
+        data.submit("Insert");
+        data.awaitIds("kept");
+    }
+
+    @Test
+    void the_back_button_withdraws_a_question() {
+        site.execute("INSERT INTO spared DOCUMENTS ({'_id': 'only'})");
+        browser.open(site, "/data/spared");
+        browser.press("only");
+        browser.press("Delete");
+        browser.awaitText("This deletes only from spared");
+
+        browser.driver().navigate().back();
+
+        browser.awaitGone("dialog");
+        assertThat(site.execute("SELECT * FROM spared")).hasSize(1);
+    }
+
+    @Test
     void deleting_asks_first() {
         site.execute(
                 "INSERT INTO old DOCUMENTS ([{'_id': 1}, {'_id': base64_decode('AQID')}, {'_id': '1'}, {'_id': [2]}])");
         browser.open(site, "/data/old?id=1");
         data.awaitIds("1", "AQID", "1", "[2]");
+        assertThat(browser.findAll("[data-row] a .json-number")).hasSize(1);
 
         browser.press("Delete");
         data.submit("Cancel");

@@ -144,17 +144,36 @@ class ConsoleMeshTest {
         browser.open(site, "/mesh");
         browser.awaitText("No device has connected yet");
 
-        Object requests = browser.script("""
+        browser.script("""
+                Object.defineProperty(document, 'hidden', { value: true });
+                document.dispatchEvent(new Event('visibilitychange'));
+                """);
+
+        assertNoPolling(browser);
+    }
+
+    private static void assertNoPolling(ConsoleBrowser browser) {
+        assertThat(browser.script("""
                 let requests = 0;
                 const { fetch } = window;
                 window.fetch = (...args) => (requests++, fetch(...args));
-                Object.defineProperty(document, 'hidden', { value: true });
-                document.dispatchEvent(new Event('visibilitychange'));
                 await new Promise((resolve) => setTimeout(resolve, 1300));
                 return requests;
-                """);
+                """)).as("requests").isEqualTo(0L);
+    }
 
-        assertThat(requests).isEqualTo(0L);
+    @Test
+    void the_page_of_the_server_itself_runs_no_write(ConsoleBrowser browser) {
+        site.execute("INSERT INTO spared DOCUMENTS ({'_id': 1})");
+        browser.open(site, "/mesh");
+        browser.press("Inspect this server");
+        browser.press("Remote query");
+
+        browser.fill("A SELECT to run on this device", "DELETE FROM spared WHERE true");
+        browser.press("Run");
+
+        browser.awaitText("Only a SELECT can run here");
+        assertThat(site.execute("SELECT * FROM spared")).hasSize(1);
     }
 
     @Test
@@ -165,5 +184,6 @@ class ConsoleMeshTest {
         browser.open(new Site(site.process(), site.url(), ((Value.Text) created.get("key")).value()), "/mesh");
 
         browser.awaitText("This key has no access");
+        assertNoPolling(browser);
     }
 }

@@ -65,6 +65,23 @@ class ConsoleQueryTest {
     }
 
     @Test
+    void a_draft_outlasts_a_visit_to_another_view_and_a_reload(ConsoleBrowser browser, Site site) {
+        browser.open(site, "/query");
+        browser.fill("Statement", "SELECT 4711");
+        browser.await("the draft in the address", () -> browser.fragment().contains("4711"));
+
+        browser.press("Connect");
+        browser.awaitText("Connect an app");
+        browser.press("Query");
+        browser.awaitText("SELECT 4711");
+        browser.driver().navigate().refresh();
+        browser.awaitText("SELECT 4711");
+
+        browser.resize(390, 800);
+        assertThat(browser.find(".toolbar select").isDisplayed()).isFalse();
+    }
+
+    @Test
     void marks_an_error_at_its_place(ConsoleBrowser browser, Site site) {
         browser.open(site, viewOf("SELECT '\uD83D\uDE97' FROM FROM cars"));
         browser.press("Show plan");
@@ -88,7 +105,7 @@ class ConsoleQueryTest {
         browser.open(site, viewOf("SELECT * FROM orders; -- all"));
         browser.press("Run");
         browser.awaitText("Cut off at the limit");
-        browser.press("Next");
+        browser.press("Next page");
         browser.awaitText("Rows 101 to 200");
 
         browser.fill("Statement", "SELECT * FROM orders WHERE shop = 7 ");

@@ -79,6 +79,22 @@ class ConsoleShellTest {
     }
 
     @Test
+    void a_view_that_is_first_opened_during_an_outage_appears_after_it(ConsoleBrowser browser, Site site)
+            throws IOException {
+        try (PrefixProxy proxy = new PrefixProxy(site)) {
+            browser.open(proxy.site(), NO_VIEW);
+            proxy.stop();
+            browser.press("Connect");
+            browser.awaitText("Disconnected");
+
+            proxy.start();
+
+            browser.awaitText("Connect an app");
+            browser.leavePage();
+        }
+    }
+
+    @Test
     void more_live_queries_than_connections_all_follow_a_commit(ConsoleBrowser browser, Site site) {
         browser.open(site, NO_VIEW);
         observeCounts(browser, "crowded", 8);

@@ -10,9 +10,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A reverse proxy that serves a process under {@code /ibid/}, records the URLs that it is asked for, and can be stopped and started again. */
 final class PrefixProxy implements AutoCloseable {
@@ -25,6 +27,7 @@ final class PrefixProxy implements AutoCloseable {
     private final Site target;
     private HttpServer server;
     private int port;
+    private final AtomicReference<String> responseToLose = new AtomicReference<>();
 
     PrefixProxy(Site target) throws IOException {
         this.target = target;
@@ -51,21 +54,31 @@ final class PrefixProxy implements AutoCloseable {
         server.stop(0);
     }
 
+    /** Forwards the next request whose body contains the text, and closes the connection instead of responding. */
+    void loseResponseTo(String text) {
+        responseToLose.set(text);
+    }
+
     private void forward(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().toString();
         requested.add(path);
+        byte[] requestBody = exchange.getRequestBody().readAllBytes();
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         target.process().url().resolve(path.substring(PREFIX.length())))
-                .method(
-                        exchange.getRequestMethod(),
-                        HttpRequest.BodyPublishers.ofByteArray(
-                                exchange.getRequestBody().readAllBytes()));
-        for (String name : List.of("Authorization", "Content-Type")) {
+                .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(requestBody));
+        for (String name : List.of("Authorization", "Content-Type", "X-Ibid-Request-Id")) {
             exchange.getRequestHeaders().getOrDefault(name, List.of()).forEach(value -> request.header(name, value));
         }
         HttpResponse<InputStream> response = client.sendAsync(
                         request.build(), HttpResponse.BodyHandlers.ofInputStream())
                 .join();
+        String text = responseToLose.get();
+        if (text != null && new String(requestBody, StandardCharsets.UTF_8).contains(text)) {
+            responseToLose.set(null);
+            response.body().close();
+            exchange.close();
+            return;
+        }
         for (String name : List.of("Content-Type", "Content-Security-Policy", "Location")) {
             response.headers()
                     .firstValue(name)

@@ -12,6 +12,7 @@ export const isConnected = createStore(true);
 export const keyRejection = createStore(null);
 
 const DISCONNECTED = 'console/disconnected';
+const REPEATED = 'http/repeated-request';
 
 export class ApiError extends Error {
   /**
@@ -30,6 +31,11 @@ export class ApiError extends Error {
 
   get isForbidden() {
     return this.status === 401 || this.status === 403;
+  }
+
+  /** Whether the connection broke, so that a write may or may not have happened. */
+  get isOutcomeUnknown() {
+    return this.isDisconnected || this.code === REPEATED;
   }
 
   /** Whether the same request may succeed later. */
@@ -58,20 +64,25 @@ async function errorOf(response) {
   if (!isJson && [502, 503].includes(response.status)) return disconnected(); // a proxy cannot reach the server
   isConnected.set(true);
   const body = isJson ? parse(await overNetwork(response.text())) : {};
+  if (body.error?.code === REPEATED) return new ApiError(response.status, REPEATED, 'The connection broke before the server had responded.');
   const description = body.error?.description ?? body.message ?? `The server responded with status ${response.status}.`;
   const error = new ApiError(response.status, body.error?.code ?? 'http/error', description);
   if (error.code === 'authentication/failed-to-authenticate') keyRejection.set(error);
   return Object.assign(error, { body });
 }
 
+/** A browser resends a request by itself when a reused connection breaks. This header makes the server reject the second copy. */
+const newRequestId = () => ({ 'X-Ibid-Request-Id': crypto.getRandomValues(new BigUint64Array(2)).join('-') });
+
 /**
  * Sends a request and returns the successful `Response`.
  *
  * @param {string} path without a leading slash, such as `api/v5/keys`
- * @param {{method?: string, body?: *, headers?: object, signal?: AbortSignal}} options a Blob or FormData is sent as it is, any other body as JSON
+ * @param {{method?: string, body?: *, headers?: object, signal?: AbortSignal, isRead?: boolean}} options a Blob or FormData is sent as it is,
+ *   any other body as JSON. Without `isRead`, the server runs the request at most once
  * @throws {ApiError}
  */
-export async function send(path, { body, method = body === undefined ? 'GET' : 'POST', headers, signal } = {}) {
+export async function send(path, { body, method = body === undefined ? 'GET' : 'POST', headers, signal, isRead = method === 'GET' } = {}) {
   const isJson = body !== undefined && !(body instanceof Blob || body instanceof FormData);
   const response = await overNetwork(
     fetch(path, {
@@ -79,7 +90,7 @@ export async function send(path, { body, method = body === undefined ? 'GET' : '
       signal,
       cache: 'no-store',
       body: isJson ? stringify(body) : body,
-      headers: { Authorization: `Bearer ${apiKey.get()}`, ...(isJson && { 'Content-Type': 'application/json' }), ...headers },
+      headers: { Authorization: `Bearer ${apiKey.get()}`, ...(isJson && { 'Content-Type': 'application/json' }), ...(!isRead && newRequestId()), ...headers },
     }),
   );
   if (!response.ok) throw await errorOf(response);
@@ -113,7 +124,7 @@ export async function request(path, options) {
 
 /** Runs a statement, and returns the envelope with `items`, `mutatedDocumentIds`, `warnings` and `transactionId`. */
 export function execute(statement, args = {}, { signal } = {}) {
-  return request('api/v5/store/execute', { body: { statement, args }, signal });
+  return request('api/v5/store/execute', { body: { statement, args }, signal, isRead: /^\s*(SELECT|SHOW)\b/i.test(statement) });
 }
 
 /** Yields the parsed `data` of each server-sent event of a response. */

@@ -47,19 +47,23 @@ function repeat(task, intervalMs) {
 }
 
 /**
- * Calls `load(signal)` now and then every `intervalMs`, also after an error. Returns the function that stops it.
+ * Calls `load(signal)` now and then every `intervalMs`, also after an error. It ends when access is denied, since each refusal enters the audit log.
+ * Returns the function that stops it.
  *
  * @param {{onResult: function(*), onError: function(Error)}} listener
  */
 export function poll(load, intervalMs, { onResult, onError }) {
-  return repeat(async (signal) => {
+  const stop = repeat(async (signal) => {
     try {
       const result = await load(signal);
       if (!signal.aborted) onResult(result);
     } catch (error) {
-      if (!signal.aborted) onError(error);
+      if (signal.aborted) return;
+      if (error.isForbidden) stop();
+      onError(error);
     }
   }, intervalMs);
+  return stop;
 }
 
 /**
@@ -70,7 +74,7 @@ export function poll(load, intervalMs, { onResult, onError }) {
  */
 export function observe(statement, args, { onResult, onError }) {
   async function stream(signal) {
-    const response = await send('api/v5/store/observe', { body: { statement, args }, signal });
+    const response = await send('api/v5/store/observe', { body: { statement, args }, signal, isRead: true });
     for await (const envelope of events(response)) {
       // An error ends the stream. If it lasts, the next request fails with it and with a status that tells its kind.
       if (!signal.aborted && !envelope.error.code) onResult(envelope);

@@ -1,7 +1,7 @@
 // Every view has a URL of the form #/view/segment/…?name=value. A fragment works under any path prefix, and never reaches a server's log.
 import { createStore, useStore } from './store.js';
 
-/** @typedef {{view: string, path: string[], params: Object<string, string>}} Route `path` holds the decoded segments after the view */
+/** @typedef {{view: string, path: string[], params: Object<string, string>, address: string}} Route `path` holds the decoded segments after the view */
 
 function decode(segment) {
   try {
@@ -14,7 +14,7 @@ function decode(segment) {
 function currentRoute() {
   const [, path = '', query = ''] = /^#\/([^?]*)\??(.*)$/.exec(location.hash) ?? [];
   const [view, ...segments] = path.split('/').map(decode);
-  return { view, path: segments, params: Object.fromEntries(new URLSearchParams(query)) };
+  return { view, path: segments, params: Object.fromEntries(new URLSearchParams(query)), address: location.hash };
 }
 
 const route = createStore(currentRoute());

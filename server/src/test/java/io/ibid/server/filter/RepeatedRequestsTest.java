@@ -22,7 +22,10 @@ public class RepeatedRequestsTest {
                 .header("X-Ibid-Request-Id", requestId)
                 .POST(BodyPublishers.ofString("{\"statement\": \"INSERT INTO notes DOCUMENTS ({'a': 1})\"}"))
                 .build();
-        return server.client.sendAsync(request, BodyHandlers.discarding()).join().statusCode();
+        return server.client
+                .sendAsync(request, BodyHandlers.discarding())
+                .join()
+                .statusCode();
     }
 
     @Test

@@ -85,7 +85,7 @@ export function Keys() {
     <${RemoveButton}
       label="Revoke ${name}"
       title="Revoke the key ${name}?"
-      message="Every request with this key fails from now on. This cannot be undone.${name === identity().name ? ' You are signed in with it.' : ''}"
+      message="Every request with this key fails from now on. This cannot be undone.${identity().name === `key:${name}` ? ' You are signed in with it.' : ''}"
       action="Revoke key"
       done="Revoked the key ${name}"
       onConfirm=${() => request(`${PATH}/${encodeURIComponent(name)}`, { method: 'DELETE' })}

@@ -11,6 +11,7 @@ import { can, identity } from '../session.js';
 import { Button, confirm, Empty, ErrorNotice, Loaded, Notice, toast } from '../ui/index.js';
 import { RowTable, RowTrees } from './row-views.js';
 import { useRowWindow } from './row-window.js';
+import { decodeKey, idText } from './rows.js';
 import { Scroller } from './scroller.js';
 import { conditionOf } from './statements.js';
 import { deleteDocuments } from './writes.js';
@@ -53,7 +54,7 @@ function useMarks() {
 export function confirmDeletion(collection, keys) {
   return confirm({
     title: `Delete ${plural(keys.length, 'document')}?`,
-    message: `This deletes ${keys.length === 1 ? 'it' : 'them'} from ${collection} on every device, and cannot be undone.`,
+    message: `This deletes ${keys.length === 1 ? idText(decodeKey(keys[0]).value) : 'them'} from ${collection} on every device, and cannot be undone.`,
     action: 'Delete',
     onConfirm: async () => toast(`Deleted ${plural(await deleteDocuments(collection, keys), 'document')}`),
   });

@@ -1,5 +1,5 @@
 // The dialogs that insert and edit documents as JSON.
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { plural } from '../format.js';
 import { html } from '../html.js';
 import { isEqual, parse, stringify } from '../json.js';
@@ -10,6 +10,7 @@ import { isObject, pathText, valueAt } from './rows.js';
 import { insertDocuments, saveChanges } from './writes.js';
 
 const NEW_DOCUMENT = '{\n  \n}';
+const FIRST_FIELD_OFFSET = NEW_DOCUMENT.lastIndexOf('\n');
 
 /** `{value}`, or `{problem}` with the message of what `read` has thrown for the parsed text. */
 function useParsed(text, read) {
@@ -28,11 +29,21 @@ function submitOnControlEnter(event) {
   if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.querySelector('[type=submit]').click();
 }
 
-const JsonField = (props) => html`<${TextField} label="JSON" mono rows=${16} wrap="off" onKeyDown=${submitOnControlEnter} ...${props} />`;
+/** The caret begins where the first field does, and not behind the document. */
+function JsonField(props) {
+  const box = useRef();
+  useLayoutEffect(() => box.current.querySelector('textarea').setSelectionRange(FIRST_FIELD_OFFSET, FIRST_FIELD_OFFSET), []);
+  return html`<div ref=${box}><${TextField} label="JSON" mono rows=${16} wrap="off" onKeyDown=${submitOnControlEnter} ...${props} /></div>`;
+}
 
-/** Like `FormDialog`, but Escape and Cancel ask before they discard typed text. */
+/** Like `FormDialog`, but Escape, Cancel and a reload ask before they discard typed text. */
 function EditorDialog({ isDirty, onSubmit, onClose, ...dialog }) {
   const [outcome] = useState({ isSaved: false });
+  useEffect(() => {
+    const ask = (event) => isDirty && event.preventDefault();
+    addEventListener('beforeunload', ask);
+    return () => removeEventListener('beforeunload', ask);
+  }, [isDirty]);
   async function submit() {
     await onSubmit();
     outcome.isSaved = true;
@@ -71,13 +82,14 @@ export function InsertDialog({ selection, onClose }) {
   `;
 }
 
-function ChangeLine({ change: { kind, path, value }, isOverwriting }) {
+/** `isOutdated` tells that the field has changed since the editor opened, and `current` is its value now. */
+function ChangeLine({ change: { kind, path, value }, isOutdated, current }) {
   const tone = { set: 'accent', increment: 'success', remove: 'danger' }[kind];
   return html`
     <li>
       <${Badge} tone=${tone}>${kind}<//><code>${pathText(path)}</code>
       ${kind !== 'remove' && html`<code class="truncate">${kind === 'set' ? '= ' : 'by '}<${JsonValue} value=${value} limit=${80} /></code>`}
-      ${isOverwriting && html`<${Badge} tone="warning">overwrites a newer value<//>`}
+      ${isOutdated && html`<${Badge} tone="warning">${kind === 'increment' ? `is now ${stringify(current) ?? 'removed'}` : 'overwrites a newer value'}<//>`}
     </li>
   `;
 }
@@ -87,7 +99,10 @@ export function EditDialog({ collection, opened, latest, onClose }) {
   const original = useMemo(() => stringify(opened.document, 2), [opened]);
   const [text, setText] = useState(original);
   const { value: changes, problem } = useParsed(text, (edited) => changesOf(opened, edited));
-  const isOverwriting = ({ kind, path }) => latest && kind !== 'increment' && !isEqual(valueAt(opened.document, path), valueAt(latest.document, path));
+  function changeLine(change) {
+    const current = valueAt((latest ?? opened).document, change.path);
+    return html`<${ChangeLine} change=${change} current=${current} isOutdated=${!isEqual(valueAt(opened.document, change.path), current)} />`;
+  }
   async function save() {
     await saveChanges(collection, opened.key, changes);
     toast(`Saved ${plural(changes.length, 'change')}`);
@@ -97,7 +112,7 @@ export function EditDialog({ collection, opened, latest, onClose }) {
       ${!latest && html`<${Notice} tone="warning">This document has been deleted meanwhile.<//>`}
       <${JsonField} autofocus value=${text} onChange=${setText} error=${problem} hint="Only the fields that you change are written. A counter is incremented by the difference." />
       ${changes?.length > 0 &&
-      html`<ul class="data-changes" tabindex="0" aria-label="Changes">${changes.map((change) => html`<${ChangeLine} change=${change} isOverwriting=${isOverwriting(change)} />`)}</ul>`}
+      html`<ul class="data-changes" tabindex="0" aria-label="Changes">${changes.map(changeLine)}</ul>`}
     <//>
   `;
 }

@@ -1,7 +1,7 @@
 // The two forms of a window's rows: a table, and a list of JSON trees.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { classes, html } from '../html.js';
-import { stringify } from '../json.js';
+import { stringify, typeOf } from '../json.js';
 import { Checkbox, Icon } from '../ui/index.js';
 import { CellValue, DocumentTree } from './fields.js';
 import { fieldOf, hasConflict, idText } from './rows.js';
@@ -59,6 +59,9 @@ function useTabStop(rows) {
   return [rows.some(({ key }) => key === focused) ? focused : rows[0]?.key, setFocused];
 }
 
+/** An id that is no string has the colour of its type, which tells 1 from "1". */
+const Id = ({ id }) => html`<span class=${classes(typeof id !== 'string' && `json-${typeOf(id)}`)}>${idText(id)}</span>`;
+
 function Mark({ row, marks, tabindex }) {
   const onChange = (isMarked) => marks.set([row.key], isMarked);
   return html`<${Checkbox} hideLabel label="Select ${idText(row.document._id)}" value=${marks.keys.has(row.key)} ...${{ tabindex, onChange }} />`;
@@ -76,7 +79,7 @@ function TableRow({ row, widths, marks, link, isOpen, tabindex, onFocus }) {
   return html`
     <tr ref=${element} data-row class=${classes(isOpen && 'open')} onClick=${openUnlessSelecting} onfocusin=${onFocus}>
       ${marks && html`<td class="mark"><${Mark} ...${{ row, marks, tabindex }} /></td>`}
-      <th scope="row"><a href=${link} tabindex=${tabindex} aria-current=${isOpen ? 'true' : undefined}>${idText(row.document._id)}</a></th>
+      <th scope="row"><a href=${link} tabindex=${tabindex} aria-current=${isOpen ? 'true' : undefined}><${Id} id=${row.document._id} /></a></th>
       ${cells}
       <td />
     </tr>
@@ -139,7 +142,7 @@ function TreeRow({ row, marks, link, isOpen }) {
     <li ref=${element} data-row class=${classes(isOpen && 'open')}>
       <div class="row">
         ${marks && html`<${Mark} ...${{ row, marks }} />`}
-        <a class="mono truncate" href=${link} aria-current=${isOpen ? 'true' : undefined}>${idText(row.document._id)}</a>
+        <a class="mono truncate" href=${link} aria-current=${isOpen ? 'true' : undefined}><${Id} id=${row.document._id} /></a>
       </div>
       ${tree}
     </li>

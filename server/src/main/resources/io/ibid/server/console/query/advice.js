@@ -7,7 +7,7 @@ import { Button, ErrorNotice, Icon, toast } from '../ui/index.js';
 function Suggestion({ index, onCreated }) {
   const create = useAction(async () => {
     await execute(index.statement);
-    toast(`Created an index on ${index.collection}.`);
+    toast(`Created an index on ${index.collection}`);
     onCreated();
   });
   return html`

@@ -1,13 +1,13 @@
 // The lower half of the view: the rows, plan or error of a run.
 import { useState } from 'preact/hooks';
-import { saveFile } from '../api.js';
+import { isConnected, saveFile } from '../api.js';
 import { formatDuration, plural } from '../format.js';
 import { html } from '../html.js';
 import { stringify } from '../json.js';
-import { Badge, Button, Empty, Forbidden, Loading, Notice, Tabs } from '../ui/index.js';
+import { useStore } from '../store.js';
+import { Badge, Button, Empty, Forbidden, Loading, Notice, ResultRows, Tabs } from '../ui/index.js';
 import { Advice } from './advice.js';
 import { Plan } from './plan.js';
-import { Rows } from './rows.js';
 
 const PROFILE_FIELD = '~request_profile';
 
@@ -19,9 +19,9 @@ function splitItems({ prefix }, items) {
 
 function Failure({ run: { error, mistake, submission } }) {
   if (error.isForbidden) return html`<${Forbidden}>${mistake.message}<//>`;
-  if (error.isDisconnected) {
-    const advice = submission.statement.isRepeatable ? 'Run the statement again when it is back.' : 'The statement may or may not have taken effect.';
-    return html`<${Empty} icon="offline" title="The server cannot be reached">${advice}<//>`;
+  if (error.isOutcomeUnknown) {
+    const advice = submission.statement.isRepeatable ? 'Run the statement again.' : 'The statement may or may not have taken effect.';
+    return html`<${Empty} icon="offline" title="The connection has failed">${advice}<//>`;
   }
   const lines = submission.source.slice(0, mistake.offset).split('\n');
   const place = mistake.offset === undefined ? '' : ` at line ${lines.length}, column ${[...lines.at(-1)].length + 1}`;
@@ -33,6 +33,8 @@ function NoRows({ envelope: { queryType, mutatedDocumentIds }, verb }) {
   const wroteDocuments = queryType === 'mutation' && !['CREATE', 'DROP', 'ALTER'].includes(verb);
   return html`<${Empty} icon="check" title=${wroteDocuments ? `${plural(mutatedDocumentIds.length, 'document')} changed` : 'Done'} />`;
 }
+
+const Liveness = () => (useStore(isConnected) ? html`<${Badge} tone="success" dot>Live<//>` : html`<${Badge} tone="warning" dot>Reconnecting<//>`);
 
 function Result({ run: { submission, sent, envelope, elapsedMs, isObserved }, onRunAgain }) {
   const { statement, args, limit } = submission;
@@ -53,14 +55,14 @@ function Result({ run: { submission, sent, envelope, elapsedMs, isObserved }, on
     </div>
   `;
   const rowsPane = () =>
-    shown.length > 0 ? html`<${Rows} rows=${shown} asJson=${tab === 'json'} />` : html`<${NoRows} envelope=${envelope} verb=${statement.verb} />`;
+    shown.length > 0 ? html`<${ResultRows} rows=${shown} asJson=${tab === 'json'} />` : html`<${NoRows} envelope=${envelope} verb=${statement.verb} />`;
   return html`
     <div class="query-result-bar">
       <${Tabs} label="Form of the result" items=${tabs.filter(Boolean)} value=${tab} onChange=${setTab} />
       <span class="grow" />
       ${isCut && html`<${Badge} tone="warning">Cut off at the limit<//>`}
       <span class="muted nowrap" role="status">${statement.prefix !== 'EXPLAIN' && plural(rows.length, 'row')}</span>
-      ${isObserved ? html`<${Badge} tone="success" dot>Live<//>` : html`<span class="faint nowrap wide-only">${formatDuration(elapsedMs)}</span>`}
+      ${isObserved ? html`<${Liveness} />` : html`<span class="faint nowrap wide-only">${formatDuration(elapsedMs)}</span>`}
       ${rows.length > 0 && html`<${Button} kind="ghost" small icon="download" label="Download as JSON" onClick=${download} />`}
     </div>
     ${envelope.warnings.map(({ description }) => html`<div class="query-warning"><${Notice} tone="warning">${description}<//></div>`)}

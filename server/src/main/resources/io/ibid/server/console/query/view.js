@@ -1,6 +1,7 @@
 // #/query?q=STATEMENT&args=JSON&live=1. A link only fills the editor, so that opening one changes nothing; a live SELECT runs at once.
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { html } from '../html.js';
+import { isEqual } from '../json.js';
 import { setParams } from '../router.js';
 import { can } from '../session.js';
 import { Button, confirm, Select, SplitView, Switch, Workspace } from '../ui/index.js';
@@ -19,6 +20,30 @@ const LIMITS = [
 
 /** Browsers refuse very long addresses. */
 const LONGEST_IN_ADDRESS = 8000;
+const TYPING_PAUSE_MS = 250;
+
+/**
+ * The editor's `{text, args}` and its setter. The address follows what is typed, so a reload or a visit to another view loses nothing.
+ * An address that comes from elsewhere, as by the back button, replaces the draft.
+ */
+function useDraft({ q = '', args = '' }) {
+  const addressed = { text: q, args };
+  const [draft, setDraft] = useState(addressed);
+  const written = useRef(addressed);
+  useEffect(() => {
+    if (isEqual(addressed, written.current)) return;
+    written.current = addressed;
+    setDraft(addressed);
+  }, [q, args]);
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      written.current = draft.text.length + draft.args.length <= LONGEST_IN_ADDRESS ? draft : { text: '', args: '' };
+      setParams({ q: written.current.text, args: written.current.args });
+    }, TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [draft]);
+  return [draft, setDraft];
+}
 
 /** A SELECT is run and measured. Any other statement is only explained, since PROFILE would write. */
 function withPlan(statement) {
@@ -30,8 +55,8 @@ async function isConfirmed({ harm }) {
 }
 
 export default function QueryView({ route: { params } }) {
-  const [text, setText] = useState(params.q ?? '');
-  const [argsText, setArgsText] = useState(params.args ?? '');
+  const [{ text, args: argsText }, setDraft] = useDraft(params);
+  const edit = (changes) => setDraft((draft) => ({ ...draft, ...changes }));
   const [limit, setLimit] = useState('1000');
   const [submission, setSubmission] = useState(null);
   const isLive = params.live === '1';
@@ -41,26 +66,15 @@ export default function QueryView({ route: { params } }) {
   const canRun = !typed.isEmpty && args !== undefined;
   const isWriting = run.phase === 'running' && !submission.statement.isRepeatable;
 
-  function fill(entry) {
-    setText(entry.text);
-    setArgsText(entry.args);
-  }
-
   async function submit(statement) {
     if (!canRun || isWriting || !(await isConfirmed(statement))) return;
     setSubmission({ statement, source: text, args, limit: limit === 'none' ? null : Number(limit) });
     remember(text, argsText);
-    if (text.length + argsText.length <= LONGEST_IN_ADDRESS) setParams({ q: text, args: argsText });
   }
 
   function onKeyDown(event) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(typed);
   }
-
-  useEffect(() => {
-    const isOwnAddress = params.q === submission?.source;
-    if (!isOwnAddress) fill({ text: params.q ?? '', args: params.args ?? '' });
-  }, [params.q]);
 
   useEffect(() => {
     if (isLive && typed.isPlainSelect && submission?.statement.text !== text) submit(typed);
@@ -75,11 +89,11 @@ export default function QueryView({ route: { params } }) {
   `;
   const isMistakeInEditor = run.phase === 'failed' && run.mistake.offset !== undefined && submission.source === text;
   return html`
-    <${SplitView} label="History" side=${html`<${History} onChoose=${fill} />`}>
+    <${SplitView} label="History" side=${html`<${History} onChoose=${(entry) => setDraft({ text: entry.text, args: entry.args })} />`}>
       <${Workspace} title="Query" toolbar=${toolbar}>
         <div class="query-input" onKeyDown=${onKeyDown}>
-          <${Editor} value=${text} onChange=${setText} mistake=${isMistakeInEditor ? run.mistake : undefined} />
-          <${Arguments} value=${argsText} parameters=${typed.parameters} onChange=${setArgsText} />
+          <${Editor} value=${text} onChange=${(next) => edit({ text: next })} mistake=${isMistakeInEditor ? run.mistake : undefined} />
+          <${Arguments} value=${argsText} parameters=${typed.parameters} onChange=${(next) => edit({ args: next })} />
         </div>
         <${Outcome} run=${run} onRunAgain=${() => setSubmission({ ...submission })} />
       <//>

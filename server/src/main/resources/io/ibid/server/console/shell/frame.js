@@ -57,6 +57,16 @@ function DisconnectedBanner() {
   return html`<div class="banner" role="alert"><${Icon} name="offline" />The server cannot be reached, so what you see may be out of date. Reconnecting…</div>`;
 }
 
+/** A view opens where it was left. The link of the current view leads to its beginning. */
+function Rail({ route: { view: current, address } }) {
+  const lastAddresses = useRef(new Map()).current;
+  lastAddresses.set(current, address);
+  const link = ({ id, icon, title }) => html`
+    <a href=${(id !== current && lastAddresses.get(id)) || href([id])} aria-current=${id === current ? 'page' : undefined}><${Icon} name=${icon} size=${18} />${title}</a>
+  `;
+  return html`<nav class="rail" aria-label="Views">${VIEWS.map(link)}</nav>`;
+}
+
 /** The bars around every view. */
 export function Frame() {
   const route = useRoute();
@@ -69,13 +79,7 @@ export function Frame() {
     <div class="frame">
       <${Button} class="skip" onClick=${() => main.current.focus()}>Skip to the content<//>
       <${TopBar} view=${route.view} />
-      <nav class="rail" aria-label="Views">
-        ${VIEWS.map(
-          (view) => html`
-            <a href=${href([view.id])} aria-current=${view.id === route.view ? 'page' : undefined}><${Icon} name=${view.icon} size=${18} />${view.title}</a>
-          `,
-        )}
-      </nav>
+      <${Rail} route=${route} />
       <main ref=${main} tabindex="-1">
         ${!useStore(isConnected) && html`<${DisconnectedBanner} />`}
         <${CurrentView} route=${route} />

@@ -1,5 +1,5 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks';
-import { execute } from '../api.js';
+import { execute, send } from '../api.js';
 import { useLoad } from '../hooks.js';
 import { html, loadStyle } from '../html.js';
 import { href, navigate } from '../router.js';
@@ -18,6 +18,8 @@ const components = new Map();
 
 async function loadView(id) {
   if (!components.has(id)) {
+    // A browser remembers that an import has failed. So an outage must fail this request instead, which is repeated when the server is back.
+    await send('health');
     const [module] = await Promise.all([import(`../${id}/view.js`), loadStyle(`console/${id}/view.css`)]);
     components.set(id, module.default);
   }
@@ -29,7 +31,7 @@ function LazyView({ route }) {
   useEffect(() => {
     if (crash) recover();
   }, [route]);
-  // A browser remembers that an import has failed, so only a reload tries it again.
+  // Only a reload tries a failed import again.
   if (error ?? crash) return html`<${Failed} error=${error ?? crash} onRetry=${() => location.reload()} />`;
   const View = components.get(route.view);
   return View ? html`<${View} route=${route} />` : html`<${Loading} />`;

@@ -1,10 +1,10 @@
-import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useAction } from '../hooks.js';
 import { classes, html } from '../html.js';
 import { createStore, useStore } from '../store.js';
 import { Button } from './button.js';
 import { TextField } from './field.js';
-import { ErrorNotice } from './states.js';
+import { ErrorNotice, Notice } from './states.js';
 
 /**
  * A modal dialog, open for as long as it is rendered. The control with `autofocus` gets the focus, and Escape calls `onClose`.
@@ -24,8 +24,14 @@ export function Dialog({ title, kind, footer, onClose, onSubmit, children }) {
     event.preventDefault();
     handler?.();
   };
+  // A browser lets a page refuse only the first of several `cancel` events, and then closes the dialog without asking.
+  function onKeyDown(event) {
+    if (event.key !== 'Escape' || event.isComposing) return;
+    event.preventDefault();
+    onClose();
+  }
   return html`
-    <dialog ref=${dialog} class=${classes('dialog', kind)} aria-labelledby=${titleId} onCancel=${instead(onClose)}>
+    <dialog ref=${dialog} class=${classes('dialog', kind)} aria-labelledby=${titleId} onKeyDown=${onKeyDown} onCancel=${instead(onClose)}>
       <form onSubmit=${instead(onSubmit)}>
         <header>
           <h2 id=${titleId} class="truncate">${title}</h2>
@@ -49,11 +55,21 @@ export function FormDialog({ action, danger, disabled, onSubmit, onClose, childr
     <${Button} type="submit" kind=${danger ? 'danger' : 'primary'} busy=${submit.isBusy} disabled=${disabled}>${action}<//>
   `;
   return html`
-    <${Dialog} footer=${footer} onClose=${onClose} onSubmit=${submit.run} ...${dialog}>${children}<${ErrorNotice} error=${submit.error} /><//>
+    <${Dialog} footer=${footer} onClose=${onClose} onSubmit=${submit.run} ...${dialog}>
+      ${children}
+      ${submit.error?.isOutcomeUnknown
+        ? html`<${Notice} tone="danger" title=${submit.error.message}>This may or may not have taken effect. Check before you try again.<//>`
+        : html`<${ErrorNotice} error=${submit.error} />`}
+    <//>
   `;
 }
 
 const question = createStore(null);
+
+function dismissQuestion() {
+  question.get()?.resolve(false);
+  question.set(null);
+}
 
 /**
  * Asks before a destructive act. The dialog awaits `onConfirm` and shows its error. Resolves to whether the act was confirmed and succeeded.
@@ -61,7 +77,7 @@ const question = createStore(null);
  * @param {{title: string, message: *, action: string, typed?: string, onConfirm?: function(): Promise}} options with `typed`, the user must type that text
  */
 export function confirm(options) {
-  question.get()?.resolve(false);
+  dismissQuestion();
   return new Promise((resolve) => question.set({ ...options, resolve }));
 }
 
@@ -83,8 +99,15 @@ function Confirmation({ title, message, action, typed, onConfirm, resolve }) {
   `;
 }
 
-/** Shows the dialog of `confirm`. The shell renders it once. */
+/** Shows the dialog of `confirm`. The shell renders it once. A question ends with its page, as by the back button or by signing out. */
 export function Confirmations() {
   const asked = useStore(question);
+  useEffect(() => {
+    addEventListener('hashchange', dismissQuestion);
+    return () => {
+      removeEventListener('hashchange', dismissQuestion);
+      dismissQuestion();
+    };
+  }, []);
   return asked && html`<${Confirmation} key=${asked} ...${asked} />`;
 }

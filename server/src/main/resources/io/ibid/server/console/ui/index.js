@@ -6,6 +6,7 @@ export * from './icon.js';
 export * from './json-tree.js';
 export * from './layout.js';
 export * from './menu.js';
+export * from './result-rows.js';
 export * from './states.js';
 export * from './table.js';
 export * from './tabs.js';

@@ -17,7 +17,7 @@ const MOST_DEGRADATIONS = 200;
 /** The parts of a database's folder: their title, their key in system:system_info, and their name in a report. */
 const FOLDERS = [
   ['Documents', 'fs_usage_store', 'ditto_store'],
-  ['Attachments', 'fs_usage_attachment', 'ditto_attachments'],
+  ['Large attachments', 'fs_usage_attachment', 'ditto_attachments'],
   ['Sync state', 'fs_usage_replication', 'ditto_replication'],
 ];
 

@@ -1,25 +1,19 @@
 import { useState } from 'preact/hooks';
-import { formatCount, formatDuration, plural } from '../../format.js';
+import { formatDuration, plural } from '../../format.js';
 import { useLoad } from '../../hooks.js';
 import { html } from '../../html.js';
-import { Button, Card, Empty, ErrorNotice, Forbidden, JsonValue, Notice, Table, TextField } from '../../ui/index.js';
+import { Statement } from '../../query/statement.js';
+import { Button, Card, Empty, ErrorNotice, Forbidden, Notice, ResultRows, TextField } from '../../ui/index.js';
 import { asList, asObject, asText } from './facts.js';
 import { runOn, whyUnreachable } from './remote.js';
 
-const MOST_ROWS = 200;
-const MOST_COLUMNS = 30;
 const FIRST_STATEMENT = 'SELECT * FROM system:collections';
 
 function Result({ items, warnings, elapsedMs }) {
-  const rows = items.slice(0, MOST_ROWS).map(asObject);
-  const names = [...new Set(rows.flatMap(Object.keys))].slice(0, MOST_COLUMNS);
-  const cell = (name) => (row) => Object.hasOwn(row, name) && html`<${JsonValue} value=${row[name]} bare />`;
-  const columns = names.map((name) => ({ title: name, class: 'mono', cell: cell(name) }));
-  const shown = items.length > MOST_ROWS ? `; the first ${formatCount(MOST_ROWS)} are shown` : '';
   return html`
     ${asList(warnings).map((warning) => html`<${Notice} tone="warning">${asText(warning?.description)}<//>`)}
-    <${Card} title="Result" description="${plural(items.length, 'row')} in ${formatDuration(elapsedMs)}${shown}" flush>
-      <${Table} class="device-result" label="Result" columns=${columns} rows=${rows} empty=${html`<${Empty} icon="table" title="No rows" />`} />
+    <${Card} title="Result" description="${plural(items.length, 'row')} in ${formatDuration(elapsedMs)}" flush>
+      <div class="device-result">${items.length > 0 ? html`<${ResultRows} rows=${items.map(asObject)} />` : html`<${Empty} icon="table" title="No rows" />`}</div>
     <//>
   `;
 }
@@ -36,6 +30,8 @@ export function RemoteQuery({ node }) {
   const result = useLoad(
     async (signal) => {
       if (!submitted) return null;
+      // A remote peer rejects a write, but the process that serves the console would run it without a question.
+      if (new Statement(submitted.statement).verb !== 'SELECT') throw new Error('Only a SELECT can run here. The Query view writes.');
       const startedMs = performance.now();
       return { ...(await runOn(node, submitted.statement, signal)), elapsedMs: performance.now() - startedMs };
     },

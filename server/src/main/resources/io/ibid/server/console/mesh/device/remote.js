@@ -15,7 +15,7 @@ export function whyUnreachable(node) {
 export async function runOn(node, statement, signal) {
   if (node.status === 'self') return execute(statement, {}, { signal });
   const body = { statement: `SYNC CONTEXT (PEERS WHERE peerKeyString = :peerKey)\n${statement}`, args: { peerKey: node.peerKey } };
-  const [answer] = (await request('api/v5/sync/remote_execute', { body, signal })).result;
+  const [answer] = (await request('api/v5/sync/remote_execute', { body, signal, isRead: true })).result;
   if (!answer) throw new Error(`${node.name} cannot be reached by a remote query now.`);
   if (answer.error.code) throw new Error(answer.error.description);
   return answer;
