@@ -16,10 +16,18 @@ final class HttpConnection implements Closeable {
     private static final String CONTENT_LENGTH = "content-length:";
     private static final String HOST_HEADER = "Host: " + BenchServer.HOST + "\r\n";
 
-    private final Socket socket;
-    private final DataInputStream in;
+    private final SocketFactory sockets;
+    private final int port;
+    private Socket socket;
+    private DataInputStream in;
 
     HttpConnection(SocketFactory sockets, int port) throws IOException {
+        this.sockets = sockets;
+        this.port = port;
+        connect();
+    }
+
+    private void connect() throws IOException {
         socket = sockets.createSocket(BenchServer.HOST, port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(READ_TIMEOUT_MS);
@@ -59,7 +67,9 @@ final class HttpConnection implements Closeable {
         write(request.getBytes(UTF_8));
         String status = readLine();
         int length = 0;
+        boolean isLast = false;
         for (String header = readLine(); !header.isEmpty(); header = readLine()) {
+            isLast |= header.equalsIgnoreCase("connection: close");
             if (header.regionMatches(true, 0, CONTENT_LENGTH, 0, CONTENT_LENGTH.length())) {
                 length = Integer.parseInt(
                         header.substring(CONTENT_LENGTH.length()).strip());
@@ -68,6 +78,10 @@ final class HttpConnection implements Closeable {
         String body = new String(in.readNBytes(length), UTF_8);
         if (!status.startsWith("HTTP/1.1 " + expectedStatus)) {
             throw new IOException("the server responded with " + status + ": " + body);
+        }
+        if (isLast) { // the server ends a connection after a slow statement
+            close();
+            connect();
         }
         return body;
     }

@@ -1,15 +1,12 @@
 package io.ibid.bench.server;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.ibid.bench.Benchmark;
-import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
 import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.bench.server.ServerProcess.Gauge;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,26 +20,23 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
     /** These connect before the baseline is taken, so that what the server allocates once does not count. */
     private static final int BASELINE_DEVICES = 20;
 
-    /** For jars, the store and the baseline's devices. */
-    private static final int OTHER_FILES = 500;
-
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
-        requireFileLimit();
+        Fleet.requireFileLimit(devices);
         try (ServerProcess server = new ServerProcess(settings.folder());
-                Fleet fleet = new Fleet(server.sockets(), server.port())) {
-            fleet.connect(fleet.logIn(BASELINE_DEVICES));
+                Fleet fleet = new Fleet()) {
+            fleet.connect(server, Fleet.logIn(server, BASELINE_DEVICES), ServerProcess.STORES);
             long baselineBytes = server.read(Gauge.LIVE_BYTES);
 
-            List<DeviceLogin> logins = fleet.logIn(devices);
+            List<DeviceLogin> logins = Fleet.logIn(server, devices);
             long startNs = System.nanoTime();
-            fleet.connect(logins);
+            fleet.connect(server, logins, ServerProcess.STORES);
             double connectsPerSecond = devices * 1e9 / (System.nanoTime() - startNs);
 
             Thread.sleep(idle);
             double busyPercent = busyPercent(server);
             double kilobytes = (server.read(Gauge.LIVE_BYTES) - baselineBytes) / 1e3 / devices;
-            fleet.requireAllConnected(server.read(Gauge.CONNECTED_DEVICES));
+            fleet.requireAllConnected(server);
             return List.of(
                     Figure.of(name, "goal", List.of(kilobytes), GOAL_KB, "KB/device", Better.LOWER, GOAL_KB),
                     Figure.of(name + "-cpu", "one-core", List.of(busyPercent), 100, "%", Better.LOWER, null),
@@ -63,15 +57,5 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
         long startNs = System.nanoTime();
         Thread.sleep(idle);
         return 100.0 * server.processorTime().minus(before).toNanos() / (System.nanoTime() - startNs);
-    }
-
-    /** The server's process inherits the limit, and needs as many files. */
-    private void requireFileLimit() {
-        int needed = devices + OTHER_FILES;
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                && system.getMaxFileDescriptorCount() < needed) {
-            throw new BenchmarkFailure(devices + " devices need " + needed + " open files, but the limit is "
-                    + system.getMaxFileDescriptorCount() + "; raise it with ulimit -n");
-        }
     }
 }

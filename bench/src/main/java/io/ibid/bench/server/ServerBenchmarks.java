@@ -4,9 +4,11 @@ import io.ibid.bench.Benchmark;
 import java.time.Duration;
 import java.util.List;
 
-/** The rows {@code server/*}. */
+/** The rows {@code server/*} and {@code fanout/*}. */
 public final class ServerBenchmarks {
     private static final Duration TURN = Duration.ofMillis(500);
+
+    private static final Duration KEEPALIVE = Duration.ofSeconds(4);
 
     /** Four keepalive intervals. A session frees its dictionaries at the first keepalive after ten idle seconds. */
     private static final Duration IDLE = Duration.ofSeconds(16);
@@ -17,6 +19,9 @@ public final class ServerBenchmarks {
         return List.of(
                 new ReadsBenchmark("server/reads", 10_000, TURN),
                 new WritesBenchmark("server/writes", TURN),
-                new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE));
+                new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE),
+                new UnconcernedBenchmark("fanout/unconcerned", 30, 300, 10_000, KEEPALIVE),
+                new BroadcastBenchmark("fanout/all", 1_000, 20),
+                new ReconnectStormBenchmark("fanout/reconnect-storm", 10_000));
     }
 }

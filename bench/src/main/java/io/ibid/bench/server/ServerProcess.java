@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
@@ -31,6 +32,7 @@ import javax.net.SocketFactory;
  */
 final class ServerProcess implements AutoCloseable {
     static final int STORES = 100;
+    static final long HEAP_BYTES = 1L << 30;
 
     private static final String CA_FILE = "ca.pem";
     private static final long EXIT_SECONDS = 30;
@@ -41,19 +43,21 @@ final class ServerProcess implements AutoCloseable {
         CONNECTED_DEVICES
     }
 
-    private final Path folder;
     private final Process process;
+    private final SocketFactory sockets;
     private final int port;
 
     ServerProcess(Path folder) throws IOException {
-        this.folder = folder;
-        List<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.endsWith("UseCompactObjectHeaders"))
-                .toList();
-        process = new ProcessBuilder(ChildJava.command(ServerProcess.class, objectLayout, folder.toString()))
+
+        Stream<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.endsWith("UseCompactObjectHeaders"));
+        List<String> options =
+                Stream.concat(objectLayout, Stream.of("-Xmx" + HEAP_BYTES)).toList();
+        process = new ProcessBuilder(ChildJava.command(ServerProcess.class, options, folder.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = (int) readNumber();
+        sockets = TrustedCertificates.read(folder.resolve(CA_FILE)).context().getSocketFactory();
     }
 
     int port() {
@@ -62,7 +66,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Makes TLS sockets that trust this server's CA. */
     SocketFactory sockets() {
-        return TrustedCertificates.read(folder.resolve(CA_FILE)).context().getSocketFactory();
+        return sockets;
     }
 
     long read(Gauge gauge) throws IOException {
@@ -102,10 +106,13 @@ final class ServerProcess implements AutoCloseable {
         System.setOut(System.err); // a log may go there
         Path folder = Path.of(arguments[0]);
         try (BenchServer server = new BenchServer(folder, new TlsChoice.FromOwnAuthority(List.of()))) {
-            server.insertOrders(IntStream.range(0, STORES)
-                    .mapToObj(store ->
-                            Value.Struct.builder().put("store", Value.of(store)).build())
-                    .toList());
+            if (server.count("orders") == 0) { // not after a restart
+                server.insertOrders(IntStream.range(0, STORES)
+                        .mapToObj(store -> Value.Struct.builder()
+                                .put("store", Value.of(store))
+                                .build())
+                        .toList());
+            }
             server.database().sync().start(List.of(), List.of());
             CertificateAuthority authority =
                     CertificateAuthority.open(server.database().directory(), BenchServer.DATABASE);

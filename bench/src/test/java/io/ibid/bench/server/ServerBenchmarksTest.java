@@ -26,7 +26,13 @@ final class ServerBenchmarksTest {
     void the_rows_have_the_names_that_scripts_ask_for() {
         assertThat(ServerBenchmarks.all())
                 .extracting(Benchmark::name)
-                .containsExactly("server/reads", "server/writes", "server/idle-devices");
+                .containsExactly(
+                        "server/reads",
+                        "server/writes",
+                        "server/idle-devices",
+                        "fanout/unconcerned",
+                        "fanout/all",
+                        "fanout/reconnect-storm");
     }
 
     @Test
@@ -76,5 +82,29 @@ final class ServerBenchmarksTest {
 
         assertThat(lines).extracting(Measurement::bench).containsExactly("idle", "idle-cpu", "idle-connect");
         assertThat(lines.getFirst().value()).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void devices_resume_at_a_restarted_server_and_get_what_they_have_missed() throws IOException, InterruptedException {
+        List<Measurement> lines = new ReconnectStormBenchmark("storm", 20).run(Settings.trial(folder));
+
+        assertThat(lines).extracting(Measurement::bench).containsExactly("storm", "storm-heap", "storm-retries");
+        assertThat(lines.getFirst().value()).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void a_write_reaches_all_devices_or_just_one() throws IOException, InterruptedException {
+        List<Measurement> all = new BroadcastBenchmark("all", 20, 2).run(Settings.trial(folder));
+        List<Measurement> one =
+                new UnconcernedBenchmark("one", 2, 20, 40, Duration.ofMillis(500)).run(Settings.trial(folder));
+
+        assertThat(all).extracting(Measurement::bench).containsExactly("all", "all-p50");
+        assertThat(all.getLast().value())
+                .isPositive()
+                .isLessThanOrEqualTo(all.getFirst().value());
+        assertThat(one).extracting(Measurement::bench).containsExactly("one", "one-40");
+        assertThat(one).allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
     }
 }

@@ -1,0 +1,54 @@
+package io.ibid.bench.server;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.Better;
+import io.ibid.bench.Figure;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The time from an HTTP write until a device has the document and its CUT, when all devices subscribe to that document. */
+record BroadcastBenchmark(String name, int devices, int writesPerRound) implements Benchmark {
+    private static final double GOAL_MS = 100;
+    private static final int WARM_UP_ROUNDS = 5;
+
+    /** Lets the server take the acknowledgements of the previous write. */
+    private static final long PAUSE_MS = 100;
+
+    @Override
+    public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+        Fleet.requireFileLimit(devices);
+        try (Deployment deployment = Deployment.start(settings.folder(), devices, 1);
+                HttpConnection http = deployment.connect()) {
+            for (int round = 0; settings.warms() && round < WARM_UP_ROUNDS; round++) {
+                sortedDelaysNs(deployment, http);
+            }
+            List<Double> medians = new ArrayList<>();
+            List<Double> tails = new ArrayList<>();
+            for (int round = 0; round < settings.rounds(); round++) {
+                List<Long> delays = sortedDelaysNs(deployment, http);
+                medians.add(delays.get(delays.size() / 2) / 1e6);
+                tails.add(delays.get(delays.size() * 99 / 100) / 1e6);
+            }
+            deployment.requireAllConnected();
+            return List.of(
+                    Figure.of(name, "goal", tails, GOAL_MS, "ms", Better.LOWER, GOAL_MS),
+                    Figure.of(name + "-p50", "none", medians, Double.NaN, "ms", Better.LOWER, null));
+        }
+    }
+
+    private List<Long> sortedDelaysNs(Deployment deployment, HttpConnection http)
+            throws IOException, InterruptedException {
+        List<Long> delays = new ArrayList<>();
+        for (int i = 0; i < writesPerRound; i++) {
+            Thread.sleep(PAUSE_MS);
+            long startNs = System.nanoTime();
+            deployment.writeToStore(http, 0);
+            deployment.awaitAllDevices().forEach(arrivalNs -> delays.add(arrivalNs - startNs));
+        }
+        delays.sort(null);
+        return delays;
+    }
+}

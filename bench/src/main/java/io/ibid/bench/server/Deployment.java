@@ -1,0 +1,103 @@
+package io.ibid.bench.server;
+
+import io.ibid.bench.server.ServerProcess.Gauge;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** A server in its own process, with a fleet of synced devices. Confined to one thread. */
+final class Deployment implements AutoCloseable {
+    private final Path folder;
+    private final Fleet fleet = new Fleet();
+    private ServerProcess server;
+    private List<DeviceLogin> logins = List.of();
+    private int writes;
+
+    private Deployment(Path folder) throws IOException {
+        this.folder = Files.createDirectories(folder);
+        this.server = new ServerProcess(folder);
+    }
+
+    /** @param stores over how many stores the devices are spread */
+    static Deployment start(Path folder, int devices, int stores) throws IOException, InterruptedException {
+        Deployment deployment = new Deployment(folder);
+        try {
+            deployment.logins = Fleet.logIn(deployment.server, devices);
+            deployment.fleet.connect(deployment.server, deployment.logins, stores);
+            return deployment;
+        } catch (InterruptedException | RuntimeException e) {
+            deployment.close();
+            throw e;
+        }
+    }
+
+    HttpConnection connect() throws IOException {
+        return new HttpConnection(server.sockets(), server.port());
+    }
+
+    /** Inserts an order that only one device selects, and waits until that device has it. */
+    void writeToNextDevice(HttpConnection http) throws IOException, InterruptedException {
+        insertOrder(
+                http,
+                "courier",
+                Value.of(logins.get(writes++ % logins.size()).key().toString()));
+        fleet.awaitDocuments(1);
+    }
+
+    /** Inserts an order that all devices of the store select. */
+    void writeToStore(HttpConnection http, int store) throws IOException {
+        insertOrder(http, "store", Value.of(store));
+    }
+
+    private static void insertOrder(HttpConnection http, String field, Value value) throws IOException {
+        http.post(
+                BenchServer.EXECUTE_PATH,
+                "{\"statement\":\"INSERT INTO orders DOCUMENTS (:order)\",\"args\":{\"order\":{\"item\":\"two espressos\",\"cents\":560,\""
+                        + field + "\":" + Json.write(value) + "}}}");
+    }
+
+    /** Waits for one document on each device, and returns the {@link System#nanoTime} of each arrival. */
+    List<Long> awaitAllDevices() throws InterruptedException {
+        return fleet.awaitDocuments(logins.size());
+    }
+
+    /** The devices stay disconnected until {@link #reconnectAll}. */
+    void restartServer() throws IOException, InterruptedException {
+        server.close();
+        fleet.awaitDisconnects();
+        server = new ServerProcess(folder);
+    }
+
+    void reconnectAll() {
+        fleet.reconnect(server);
+    }
+
+    long retries() {
+        return fleet.retries();
+    }
+
+    long read(Gauge gauge) throws IOException {
+        return server.read(gauge);
+    }
+
+    Duration processorTime() {
+        return server.processorTime();
+    }
+
+    void requireAllConnected() throws IOException, InterruptedException {
+        fleet.requireAllConnected(server);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            fleet.close();
+        } finally {
+            server.close();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.ibid.bench.server;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.Better;
+import io.ibid.bench.Figure;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import io.ibid.bench.server.ServerProcess.Gauge;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it.
+ * The new process is cold, and no TLS session is resumed. Measured once, whatever the number of rounds.
+ */
+record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
+    private static final double GOAL_SECONDS = 60;
+
+    @Override
+    public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+        Fleet.requireFileLimit(devices);
+        try (Deployment deployment = Deployment.start(settings.folder(), devices, ServerProcess.STORES)) {
+            deployment.restartServer();
+            try (HttpConnection http = deployment.connect()) {
+                for (int store = 0; store < ServerProcess.STORES; store++) {
+                    deployment.writeToStore(http, store);
+                }
+            }
+            long startNs = System.nanoTime();
+            deployment.reconnectAll();
+            double seconds = (Collections.max(deployment.awaitAllDevices()) - startNs) / 1e9;
+            double megabytes = deployment.read(Gauge.LIVE_BYTES) / 1e6;
+            deployment.requireAllConnected();
+            return List.of(
+                    Figure.of(name, "goal", List.of(seconds), GOAL_SECONDS, "s", Better.LOWER, GOAL_SECONDS),
+                    Figure.of(
+                            name + "-heap",
+                            "limit",
+                            List.of(megabytes),
+                            ServerProcess.HEAP_BYTES / 1e6,
+                            "MB",
+                            Better.LOWER,
+                            null),
+                    Figure.of(
+                            name + "-retries",
+                            "none",
+                            List.of((double) deployment.retries()),
+                            Double.NaN,
+                            "dials",
+                            Better.LOWER,
+                            null));
+        }
+    }
+}
