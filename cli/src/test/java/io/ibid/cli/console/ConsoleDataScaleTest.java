@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,14 +99,14 @@ class ConsoleDataScaleTest {
         browser.choose("Format", "JSON lines");
         browser.press("Export");
         browser.await("progress", () -> browser.find("dialog progress").getDomAttribute("max"));
-        long heapDuringExport =
-                browser.await("the export", () -> browser.text().contains("Exported") ? heapBytes() : null);
+        awaitEndOfProgress();
+        long heapAfterExport = heapBytes();
         Path exported = browser.awaitDownload("orders\\.jsonl");
-        System.out.printf("exported %d bytes, with a heap of %d bytes%n", Files.size(exported), heapDuringExport);
+        System.out.printf("exported %d bytes, with a heap of %d bytes%n", Files.size(exported), heapAfterExport);
         try (Stream<String> lines = Files.lines(exported)) {
             assertThat(lines.count()).isEqualTo(DOCUMENTS);
         }
-        assertThat(heapDuringExport).isLessThan(Files.size(exported) / 4);
+        assertThat(heapAfterExport).isLessThan(Files.size(exported) / 4);
         assertThat(List.of(openMs, lastMs, middleMs)).allMatch(ms -> ms < 1000);
         assertThat(commitMs.get(25)).isLessThan(200);
     }
@@ -122,6 +124,7 @@ class ConsoleDataScaleTest {
         browser.press("Import");
 
         browser.find("dialog progress[aria-label=Importing][max]");
+        awaitEndOfProgress();
         browser.awaitText("imported 200,000 documents into many");
         data.submit("Done");
 
@@ -153,9 +156,7 @@ class ConsoleDataScaleTest {
         update(0, 200);
         long heapBefore = heapBytes();
         Map<String, Object> domBefore = browser.driver().executeCdpCommand("Memory.getDOMCounters", Map.of());
-        for (int from = 200; from < 200 + UPDATES; from += 50) {
-            update(from, from + 50);
-        }
+        update(200, 200 + UPDATES);
         long heapAfter = heapBytes();
         Map<String, Object> domAfter = browser.driver().executeCdpCommand("Memory.getDOMCounters", Map.of());
 
@@ -167,8 +168,15 @@ class ConsoleDataScaleTest {
         }
     }
 
-    /** Each update is awaited, so that the page renders all of them. Every tenth also replaces a document. */
+    /** In parts, because a script has a time limit. */
     private void update(int from, int to) {
+        for (int part = from; part < to; part += 25) {
+            updateInPage(part, part + 25);
+        }
+    }
+
+    /** Each update is awaited, so that the page renders all of them. Every tenth also replaces a document. */
+    private void updateInPage(int from, int to) {
         browser.script(UNTIL + """
                 for (let i = arguments[0]; i < arguments[1]; i++) {
                   if (i % 10 === 0) {
@@ -179,6 +187,17 @@ class ConsoleDataScaleTest {
                   await until(shows(`step ${i}.`));
                 }
                 """, from, to);
+    }
+
+    /** Waits for as long as the dialog's progress bar keeps moving. */
+    private void awaitEndOfProgress() {
+        Supplier<Object> progress =
+                () -> browser.script("return document.querySelector('dialog progress')?.value ?? 'ended'");
+        for (Object seen = progress.get(); !seen.equals("ended"); seen = progress.get()) {
+            Object before = seen;
+            LockSupport.parkNanos(200_000_000);
+            browser.await("progress", () -> !progress.get().equals(before));
+        }
     }
 
     private long heapBytes() {
