@@ -1,4 +1,5 @@
 // The two forms of a window's rows: a table, and a list of JSON trees.
+// Unchanged rows are rendered again on purpose. Markup that Preact skips is shared between successive trees, which then keep each other in memory.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { classes, html } from '../html.js';
 import { stringify, typeOf } from '../json.js';
@@ -72,7 +73,6 @@ function TableRow({ row, widths, marks, link, isOpen, tabindex, onFocus }) {
   const cell = (name) => html`
     <td key=${name} class=${classes(hasConflict(row, [name]) && 'has-conflict')}><${CellValue} row=${row} name=${name} value=${fieldOf(row.document, name)} /></td>
   `;
-  const cells = useMemo(() => [...widths.keys()].slice(1).map(cell), [row, widths]);
   function openUnlessSelecting(event) {
     if (!event.target.closest('a, .mark') && getSelection().isCollapsed) element.current.querySelector('a').click();
   }
@@ -80,7 +80,7 @@ function TableRow({ row, widths, marks, link, isOpen, tabindex, onFocus }) {
     <tr ref=${element} data-row class=${classes(isOpen && 'open')} onClick=${openUnlessSelecting} onfocusin=${onFocus}>
       ${marks && html`<td class="mark"><${Mark} ...${{ row, marks, tabindex }} /></td>`}
       <th scope="row"><a href=${link} tabindex=${tabindex} aria-current=${isOpen ? 'true' : undefined}><${Id} id=${row.document._id} /></a></th>
-      ${cells}
+      ${[...widths.keys()].slice(1).map(cell)}
       <td />
     </tr>
   `;
@@ -137,14 +137,13 @@ export function RowTable({ rows, selection, openKey, linkTo, marks, onSort }) {
 
 function TreeRow({ row, marks, link, isOpen }) {
   const element = useFlash(row);
-  const tree = useMemo(() => html`<${DocumentTree} row=${row} openDepth=${1} />`, [row]);
   return html`
     <li ref=${element} data-row class=${classes(isOpen && 'open')}>
       <div class="row">
         ${marks && html`<${Mark} ...${{ row, marks }} />`}
         <a class="mono truncate" href=${link} aria-current=${isOpen ? 'true' : undefined}><${Id} id=${row.document._id} /></a>
       </div>
-      ${tree}
+      <${DocumentTree} row=${row} openDepth=${1} />
     </li>
   `;
 }
