@@ -137,12 +137,17 @@ class ConsoleEditingTest {
     }
 
     @Test
-    void typed_text_outlasts_any_number_of_escapes() {
-        browser.open(site, "/data/drafts");
+    void typed_text_outlasts_the_back_button_and_any_number_of_escapes() {
+        browser.open(site, "/none");
+        data.go("/data/drafts");
         browser.press("Insert");
         browser.find("dialog textarea:focus");
         browser.type("\"_id\": \"kept\"");
 
+        browser.script("history.back()");
+        browser.awaitText("Discard your changes?");
+        browser.type(Keys.ESCAPE);
+        browser.awaitNoText("Discard your changes?");
         for (int round = 0; round < 3; round++) {
             browser.type(Keys.ESCAPE);
             browser.awaitText("Discard your changes?");

@@ -1,5 +1,5 @@
 // The dialogs that insert and edit documents as JSON.
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { plural } from '../format.js';
 import { html } from '../html.js';
 import { isEqual, parse, stringify } from '../json.js';
@@ -36,14 +36,27 @@ function JsonField(props) {
   return html`<div ref=${box}><${TextField} label="JSON" mono rows=${16} wrap="off" onKeyDown=${submitOnControlEnter} ...${props} /></div>`;
 }
 
-/** Like `FormDialog`, but Escape, Cancel and a reload ask before they discard typed text. */
+/** While it is active, the browser asks before a reload. Where the browser allows it, the back button calls `onBack` instead of leaving. */
+function useLeaveGuard(isActive, onBack) {
+  useLayoutEffect(() => {
+    if (!isActive) return undefined;
+    const controller = new AbortController();
+    const { signal } = controller;
+    function onNavigate(event) {
+      if (event.navigationType !== 'traverse' || !event.cancelable) return;
+      event.preventDefault();
+      onBack();
+    }
+    addEventListener('beforeunload', (event) => event.preventDefault(), { signal });
+    window.navigation?.addEventListener('navigate', onNavigate, { signal });
+    return () => controller.abort();
+  }, [isActive]);
+}
+
+/** Like `FormDialog`, but it asks before it discards typed text. */
 function EditorDialog({ isDirty, onSubmit, onClose, ...dialog }) {
   const [outcome] = useState({ isSaved: false });
-  useEffect(() => {
-    const ask = (event) => isDirty && event.preventDefault();
-    addEventListener('beforeunload', ask);
-    return () => removeEventListener('beforeunload', ask);
-  }, [isDirty]);
+  useLeaveGuard(isDirty, close);
   async function submit() {
     await onSubmit();
     outcome.isSaved = true;
