@@ -72,8 +72,8 @@ final class Network implements AutoCloseable {
                 "peer",
                 "--data=" + directory.resolve(name),
                 "--device-name=" + name,
-                "--parameter=remote_query_trust_peers=true", // a peer without a login cannot verify a server behind a
-                                                             // relay
+                // A peer without a login cannot verify a server behind a relay.
+                "--parameter=remote_query_trust_peers=true",
                 "--listen=127.0.0.1:0",
                 "--connect=" + cable.address(),
                 "--http=127.0.0.1:0",
