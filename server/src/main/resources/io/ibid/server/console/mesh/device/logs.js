@@ -30,10 +30,10 @@ function LogLine({ line }) {
 function LogLines({ lines, children }) {
   const [search, setSearch] = useState('');
   const [level, setLevel] = useState(LEVELS[0]);
-  const [count, items] = useMemo(() => {
+  const [count, shown] = useMemo(() => {
     const isSevereEnough = (line) => Math.max(0, LEVELS.indexOf(line.level)) >= LEVELS.indexOf(level);
     const found = lines.filter((line) => isSevereEnough(line) && asText(line.message).toLowerCase().includes(search.toLowerCase()));
-    return [found.length, found.slice(-MOST_LINES_SHOWN).reverse().map((line) => html`<${LogLine} line=${line} />`)];
+    return [found.length, found.slice(-MOST_LINES_SHOWN).reverse()];
   }, [lines, search, level]);
   return html`
     <div class="toolbar">
@@ -42,7 +42,7 @@ function LogLines({ lines, children }) {
       <span class="muted grow nowrap">${count > MOST_LINES_SHOWN && `The latest ${MOST_LINES_SHOWN} of `}${plural(count, 'line')}</span>
       ${children}
     </div>
-    ${count > 0 ? html`<ol class="log mono" aria-label="Log lines" tabindex="0">${items}</ol>` : html`<${Empty} icon="search" title="No lines" />`}
+    ${count > 0 ? html`<ol class="log mono" aria-label="Log lines" tabindex="0">${shown.map((line) => html`<${LogLine} line=${line} />`)}</ol>` : html`<${Empty} icon="search" title="No lines" />`}
   `;
 }
 
