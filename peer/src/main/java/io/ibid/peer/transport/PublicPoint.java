@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import java.security.spec.ECParameterSpec;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.math.BigInteger;
@@ -24,10 +25,15 @@ public final class PublicPoint {
 
     private PublicPoint() {}
 
-    /** Loaded by the few who calculate with points. */
-    private static final class Curve {
-        static final X9ECParameters P256 = CustomNamedCurves.getByName("secp256r1");
-    }
+    /** A class of its own, because loading the first class of Bouncy Castle verifies the signature of its jar, which is slow. */
+private static final class Curve {
+private static final X9ECParameters P256 = CustomNamedCurves.getByName("secp256r1");
+
+static ECPoint timesGenerator(BigInteger factor) {
+org.bouncycastle.math.ec.ECPoint product = new FixedPointCombMultiplier().multiply(P256.getG(), factor).normalize();
+return new ECPoint(product.getAffineXCoord().toBigInteger(), product.getAffineYCoord().toBigInteger());
+}
+}
 
     public static byte[] of(ECPublicKey key) {
         BigInteger x = key.getW().getAffineX();
@@ -46,34 +52,47 @@ public final class PublicPoint {
      */
     public static ECPublicKey key(byte[] point, ECPublicKey sameCurve) {
         try {
-            return key(Curve.P256.getCurve().decodePoint(point), sameCurve.getParams());
+            return key(decompress(point, sameCurve.getParams().getCurve()), sameCurve.getParams());
         } catch (IllegalArgumentException | GeneralSecurityException e) {
             throw new IbidException(ErrorCode.VALIDATION, "the public key is not a point on the curve P-256", e);
         }
     }
 
-    /** Whether it is a point of its curve, as it is not with a wrong bit; takes a few microseconds. */
+    /** SEC 1, section 2.3.4. The prime of P-256 is 3 modulo 4, so one power gives the square root if there is one. */
+private static ECPoint decompress(byte[] point, EllipticCurve curve) {
+if (point.length != BYTES || (point[0] != 2 && point[0] != 3)) {
+throw new IllegalArgumentException("not a compressed point");
+}
+BigInteger p = prime(curve);
+BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
+BigInteger square = ySquared(curve, x);
+BigInteger y = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
+if (x.compareTo(p) >= 0 || !y.pow(2).mod(p).equals(square)) {
+throw new IllegalArgumentException("no point has this x coordinate");
+}
+return new ECPoint(x, y.testBit(0) == (point[0] == 3) ? y : p.subtract(y));
+}
+
+private static BigInteger prime(EllipticCurve curve) {
+return ((ECFieldFp) curve.getField()).getP();
+}
+
+private static BigInteger ySquared(EllipticCurve curve, BigInteger x) {
+return x.pow(2).add(curve.getA()).multiply(x).add(curve.getB()).mod(prime(curve));
+}
+
+/** Whether it is a point of its curve, as it is not with a wrong bit; takes a few microseconds. */
     public static boolean isOnCurve(ECPublicKey key) {
         EllipticCurve curve = key.getParams().getCurve();
-        BigInteger p = ((ECFieldFp) curve.getField()).getP();
-        BigInteger x = key.getW().getAffineX();
-        BigInteger y = key.getW().getAffineY();
-        BigInteger right = x.pow(2).add(curve.getA()).multiply(x).add(curve.getB());
-        return y.pow(2).subtract(right).mod(p).signum() == 0;
+        ECPoint w = key.getW(); return w.getAffineY().pow(2).mod(prime(curve)).equals(ySquared(curve, w.getAffineX()));
     }
 
     /** The public key that belongs to a private one. */
     public static ECPublicKey key(ECPrivateKey key) throws GeneralSecurityException {
-        return key(new FixedPointCombMultiplier().multiply(Curve.P256.getG(), key.getS()), key.getParams());
+        return key(Curve.timesGenerator(key.getS()), key.getParams());
     }
 
-    private static ECPublicKey key(
-            org.bouncycastle.math.ec.ECPoint point, java.security.spec.ECParameterSpec parameters)
-            throws GeneralSecurityException {
-        org.bouncycastle.math.ec.ECPoint affine = point.normalize();
-        ECPoint w = new ECPoint(
-                affine.getAffineXCoord().toBigInteger(),
-                affine.getAffineYCoord().toBigInteger());
+    private static ECPublicKey key(ECPoint w, ECParameterSpec parameters) throws GeneralSecurityException {
         return (ECPublicKey) KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(w, parameters));
     }
 }
