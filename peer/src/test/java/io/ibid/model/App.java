@@ -1,5 +1,6 @@
 package io.ibid.model;
 
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
@@ -72,7 +73,9 @@ final class App {
 
     /** The tiniest sort would scan a thousand documents once for each row, which takes minutes. */
     static Tuning tinyTuning(long seed) {
-        return Tuning.tiny(seed).with(QueryThreshold.INDEX_SORT_BYTES, 16 << 10);
+        Tuning tuning = Tuning.tiny(seed).with(QueryThreshold.INDEX_SORT_BYTES, 16 << 10);
+// Some seeds extract and merge every document, so that the same model checks both ways of a backfill.
+return seed % 4 == 1 ? tuning.with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, 0) : tuning;
     }
 
     void open(String folder) {

@@ -85,9 +85,7 @@ public record Delta(
     }
 
     private void requireValid(SlotKey key, Slot slot) {
-        require(
-                !StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth()),
-                "a delta has a slot at a path of " + key.path().depth() + " keys");
+        if (StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth())) { throw new MalformedException("a delta has a slot at a path of " + key.path().depth() + " keys"); }
         for (int i = 0; i < slot.size(); i++) {
             Cell cell = slot.cell(i);
             require(

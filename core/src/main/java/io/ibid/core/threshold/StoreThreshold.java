@@ -61,6 +61,8 @@ public enum StoreThreshold implements Threshold {
 
     // ---- units from remote peers
 
+    /** The most slots of a document that is sent straight from its record, and stored without a merge. */
+    PLAIN_DOCUMENT_SLOTS(Range.tunable(4_096, 0, 4)),
     /** How many documents one NEED names; the rest is found once these have arrived. */
     UNIT_NEEDED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
     /** How many documents that the sender is behind on are queued for repair in memory; the store has them all. */

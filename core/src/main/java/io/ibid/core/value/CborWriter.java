@@ -28,10 +28,7 @@ final class CborWriter {
     static void write(ByteWriter out, Value value, int depth) {
         switch (value) {
             case Value.Text text -> text(out, text.value());
-            case Value.Int number -> {
-                long n = number.value();
-                head(out, n < 0 ? NEGATIVE : UNSIGNED, n ^ (n >> 63));
-            }
+            case Value.Int number -> integer(out, number.value());
             case Value.Float number -> number(out, number.value());
             case Value.Bool bool -> out.u8(bool.value() ? TRUE : FALSE);
             case Value.Null ignored -> out.u8(NULL);
@@ -145,7 +142,9 @@ final class CborWriter {
         }
     }
 
-    private static void head(ByteWriter out, int major, long argument) {
+    static void integer(ByteWriter out, long value) { head(out, value < 0 ? NEGATIVE : UNSIGNED, value ^ (value >> 63)); }
+
+static void head(ByteWriter out, int major, long argument) {
         int type = major << 5;
         if (argument >= 0 && argument < 24) {
             out.u8(type | (int) argument);

@@ -178,7 +178,7 @@ public final class DocumentId implements Comparable<DocumentId> {
 
     @Override
     public int hashCode() {
-        return value.hashCode();
+        return value instanceof Value.Text text ? text.value().hashCode() : value.hashCode();
     }
 
     /** For messages: a text as it is, any other id as JSON. */

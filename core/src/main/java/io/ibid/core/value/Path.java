@@ -1,5 +1,6 @@
 package io.ibid.core.value;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +21,8 @@ public record Path(List<String> keys) implements Comparable<Path> {
         if (keys.isEmpty()) {
             return new Path(List.of(key));
         }
-        List<String> extended = new ArrayList<>(keys.size() + 1);
+        if (keys.size() == 1) { return new Path(List.of(keys.get(0), key)); }
+List<String> extended = new ArrayList<>(keys.size() + 1);
         extended.addAll(keys);
         extended.add(key);
         return new Path(extended);
@@ -64,8 +66,22 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return Integer.compare(keys.size(), other.keys.size());
     }
 
-    @Override
-    public String toString() {
+    // Written out: the methods that the JVM makes for a record and a list are slow until they are fully compiled.
+@Override
+public boolean equals(@Nullable Object other) {
+return other instanceof Path that && keys.size() == that.keys.size() && startsWith(that);
+}
+
+@Override
+public int hashCode() {
+int hash = 1;
+for (int i = 0; i < keys.size(); i++) {
+hash = 31 * hash + keys.get(i).hashCode();
+}
+return hash;
+}
+
+@Override public String toString() {
         return String.join(".", keys);
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
@@ -38,7 +39,8 @@ import org.slf4j.Logger;
  * order has the same state.
  *
  * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on exactly this
- * state, as always on a peer, the result of the merge is known from deciding and is not worked out again.
+ * state, as always on a peer, the result of the merge is known from deciding and is not worked out again. A {@link PlainDocument} that
+ * is new here needs no merge at all.
  *
  * <p>One instance per change; confined to the holder of the write lock.
  */
@@ -280,8 +282,12 @@ public final class Apply {
                     }
                 } else if (!unit.repeated().contains(position)) {
                     boolean absent = sameState && unit.absent().get(position);
-                    Held held = absent ? absent(staged.key()) : load(staged.key());
-                    write(staged.key(), merge(held, staged, supplier));
+                    PlainDocument plain = staged.plain();
+if (absent && plain != null && !hasPast(staged.key())) {
+insert(staged.key(), plain, supplier);
+} else {
+Held held = absent ? absent(staged.key()) : load(staged.key()); write(staged.key(), merge(held, staged, supplier));
+}
                 }
             }
             for (int[] chain : unit.repeated().chains()) {
@@ -303,7 +309,19 @@ public final class Apply {
         }
     }
 
-    /** The supplier is behind on the document. */
+    /** Whether a document that is not here has left a retained copy or a purge record, with which a delta must be merged. */
+private boolean hasPast(DocumentKey key) {
+return retained.get(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
+}
+
+/** Stores a document of which nothing is known here, without a merge. */
+private void insert(DocumentKey key, PlainDocument document, int supplier) {
+tables.write(tables.collection(key.collection()), key, null, writer.encode(document), null, document::vv, supplier);
+relieve();
+touch(key, supplier);
+}
+
+/** The supplier is behind on the document. */
     private void owe(DocumentKey key) {
         StoreId supplier = ((Change.Unit) change).unit().supplier();
         batch.put(
@@ -380,14 +398,8 @@ public final class Apply {
                     null,
                     change.hlc(),
                     held.origin());
-            if (!StoreThreshold.UNIT_TOUCHED_DOCUMENTS.isReachedBy(touched.size())) {
-                touched.add(new Touch(
-                        key,
-                        false,
-                        held.origin() == 0 ? null : base.names().stores.name(held.origin())));
-            } else {
-                isUnitForgotten = true;
-            }
-        }
-    }
+            touch(key, held.origin()); } }
+
+private void touch(DocumentKey key, int origin) {
+if (!StoreThreshold.UNIT_TOUCHED_DOCUMENTS.isReachedBy(touched.size())) { touched.add(new Touch(key, false, origin == 0 ? null : base.names().stores.name(origin))); } else { isUnitForgotten = true; } }
 }

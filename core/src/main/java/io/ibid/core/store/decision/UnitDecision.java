@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.DocumentBounds;
@@ -120,7 +121,7 @@ final class UnitDecision {
     /** Refuses the delta if its sender may not write the document or its time is too far ahead. */
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
-        VersionVector vv = staged.delta().vv();
+        VersionVector vv = staged.vv();
         if (!unit.reception().admits(key)) {
             VersionVector here = unit.reception().mayReveal(key) ? head.vv(key) : VersionVector.EMPTY;
             refuse(staged, here, new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER));
@@ -143,7 +144,7 @@ final class UnitDecision {
         DocumentKey key = staged.key();
         boolean isNeedless = here.isEmpty()
                 ? staged.delta().isTombstone() || unit.reception().interest(key.collection()) == Reception.Interest.NONE
-                : staged.delta().vv().isAtMost(here);
+                : staged.vv().isAtMost(here);
         if (isNeedless) {
             refusals.count(refused.reason(), key);
             refusals.passed(key);
@@ -154,18 +155,14 @@ final class UnitDecision {
 
     private void decide(int position, IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
-        Delta delta = staged.delta();
-        Record record = head.record(key);
+        VersionVector vv = staged.vv();
+Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
-        if (!delta.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
+        if (!staged.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
             needed.set(position);
-        } else if (record == null && !isWanted(key, delta)) {
+        } else if (record == null && !isWanted(staged)) {
             unwanted.set(position);
-        } else if (delta.vv().isAtMost(here)) {
-            behind.set(position, !here.isAtMost(delta.vv()));
-        } else if (record == null ? fitsAbsent(key, delta) : fits(record, here, delta)) {
-            accept(position, delta, record == null);
-            follow(key, here, delta.vv());
+        } else if (vv.isAtMost(here)) { behind.set(position, !here.isAtMost(vv)); } else if (record == null ? fitsAbsent(staged) : fits(record, here, staged.delta())) { accept(position, vv, record == null); follow(key, here, vv);
         } else {
             refusals.add(Refusals.Reason.BOUNDS, key);
         }
@@ -178,12 +175,9 @@ final class UnitDecision {
     }
 
     /** A document that is not here is joined with its retained copy, if there is one. */
-    private boolean fitsAbsent(DocumentKey key, Delta delta) {
-        Record copy = retained.get(key);
-        return copy == null
-                ? DocumentBounds.surelyFits(0, 0, delta) || DocumentBounds.fits(new Document(), delta)
-                : fits(copy, copy.vv(), delta);
-    }
+    private boolean fitsAbsent(IncomingUnit.Staged staged) { Record copy = retained.get(staged.key());
+if (copy != null) { return fits(copy, copy.vv(), staged.delta()); }
+return staged.plain() != null || DocumentBounds.surelyFits(0, 0, staged.delta()) || DocumentBounds.fits(new Document(), staged.delta()); }
 
     /** Notes what is new, and whether it should have been here before. */
     private void follow(DocumentKey key, VersionVector before, VersionVector after) {
@@ -197,20 +191,21 @@ final class UnitDecision {
         return image.eviction(image.collection(key.collection()), key.id()) != null;
     }
 
-    private void accept(int position, Delta delta, boolean isAbsent) {
-        accepted.set(position);
-        absent.set(position, isAbsent);
-        head.observe(delta.vv());
+    private void accept(int position, VersionVector vv, boolean isAbsent) { accepted.set(position); absent.set(position, isAbsent); head.observe(vv);
     }
 
     /** A document that is not here is taken when a subscription selects it as it would become. */
-    private boolean isWanted(DocumentKey key, Delta delta) {
+    private boolean isWanted(IncomingUnit.Staged staged) {
+DocumentKey key = staged.key();
         return switch (unit.reception().interest(key.collection())) {
             case ALL -> true;
             case NONE -> false;
             case SOME -> {
-                Document document = new Document();
-                document.merge(delta, 1, ablation);
+PlainDocument plain = staged.plain();
+if (plain != null && retained.get(key) == null) {
+yield unit.reception().selects(key.collection(), plain.toRecord(key, ablation).row());
+}
+Document document = new Document(); document.merge(staged.delta(), 1, ablation);
                 yield isSelected(key, document);
             }
         };
@@ -274,7 +269,7 @@ final class UnitDecision {
                 || (forgotten && !delta.floor().isAtMost(course.here))) {
             course.missing = course.missing.join(delta.vv());
         } else if (!DocumentBounds.fits(course.document, delta)
-                || (course.record == null && !fitsAbsent(staged.key(), delta))) {
+                || (course.record == null && !fitsAbsent(staged))) {
             course.refused = course.refused.join(delta.vv());
         } else if (course.document.merge(delta, 1, ablation).changed()) {
             course.news.add(position);

@@ -98,7 +98,11 @@ public final class PurgeRecords {
                 : null;
     }
 
-    private static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
+    public boolean contains(int collection, DocumentId id) {
+return horizon(collection) != 0 && base.snapshot().get(Keys.purgeRecord(collection, id)) != null;
+}
+
+private static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
         for (int i = 0; i < delta.slots().size(); i++) {
             Slot slot = delta.slots().slot(i);
             for (int j = 0; j < slot.size(); j++) {

@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -83,7 +84,14 @@ public final class RecordWriter {
         return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, false);
     }
 
-    /** Encodes a document as it becomes when this event overwrites some of its fields. */
+    /** Encodes a document that is new here: the same bytes as if it had been merged into an empty one first. */
+public Encoded encode(PlainDocument document) {
+body.clear().bytes(document.value());
+tail.plain(document.vv(), Arrivals.NONE.of(document.dots()), document.dots());
+return new Encoded(document.flags(), takeBody(), document.value().length, 0, tail.greatestActor(), 0, document.hasTokens());
+}
+
+/** Encodes a document as it becomes when this event overwrites some of its fields. */
     public Encoded overwritten(Overwrite overwrite, Dot event) {
         body.clear();
         overwrite.writeValue(value);
@@ -108,11 +116,14 @@ public final class RecordWriter {
         return true;
     }
 
-    /** Whether the slots are, besides EXIST, exactly the leaves of the value. */
     private static boolean isPlain(Document document) {
-        Slots slots = document.slots();
+return document.epochs().isEmpty() && arePlain(document.slots());
+}
+
+/** Whether the slots are, besides EXIST, exactly the leaves of the value. */
+static boolean arePlain(Slots slots) {
         int size = slots.size();
-        if (size == 0 || slots.key(0).type() != null || !document.epochs().isEmpty()) {
+        if (size == 0 || slots.key(0).type() != null) {
             return false;
         }
         for (int i = 0; i < size; i++) {
@@ -146,21 +157,38 @@ public final class RecordWriter {
     }
 
     private Encoded plain(Document document, long commit) {
-        Slots slots = document.slots();
-        int flags = RecordFlags.EXISTS | (slots.size() > 1 ? RecordFlags.FIELDS : 0);
-        boolean hasTokens = false;
-        for (int i = 1; i < slots.size(); i++) {
-            boolean isToken = slots.slot(i).cell(0) instanceof Cell.Attachment;
-            hasTokens |= isToken;
-            if (isToken || slots.key(i).path().depth() > 1) {
-                flags |= RecordFlags.TYPED;
-            }
-        }
-        map(slots, 1, slots.size(), 0);
-        int valueBytes = body.size();
-        tail.plain(document, commit);
-        return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens);
-    }
+Slots slots = document.slots();
+map(slots, 1, slots.size(), 0);
+int valueBytes = body.size();
+tail.plain(document, commit);
+return new Encoded(plainFlags(slots), takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens(slots));
+}
+
+/** Encodes only the value of these {@link #arePlain plain} slots. */
+PlainDocument plainDocument(VersionVector vv, Dot[] dots, Slots slots) {
+body.clear();
+map(slots, 1, slots.size(), 0);
+return new PlainDocument(vv, dots, plainFlags(slots), hasTokens(slots), takeBody());
+}
+
+private static int plainFlags(Slots slots) {
+int flags = RecordFlags.EXISTS | (slots.size() > 1 ? RecordFlags.FIELDS : 0);
+for (int i = 1; i < slots.size(); i++) {
+if (slots.slot(i).cell(0) instanceof Cell.Attachment || slots.key(i).path().depth() > 1) {
+return flags | RecordFlags.TYPED;
+}
+}
+return flags;
+}
+
+private static boolean hasTokens(Slots slots) {
+for (int i = 1; i < slots.size(); i++) {
+if (slots.slot(i).cell(0) instanceof Cell.Attachment) {
+return true;
+}
+}
+return false;
+}
 
     /** The map of the slots [from, to), whose paths agree in their first {@code depth} keys. */
     private void map(Slots slots, int from, int to, int depth) {

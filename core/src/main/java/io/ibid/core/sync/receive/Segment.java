@@ -175,7 +175,7 @@ final class Segment {
         IncomingUnit.Staged get(int index) {
             if (index < inMemory.size()) {
                 Entry entry = inMemory.get(index);
-                return new IncomingUnit.Staged(entry.key, DeltaCodec.decode(entry.delta));
+                return StagedCodec.decode(entry.key, new ByteReader(entry.delta));
             }
             byte[] value = snapshot == null ? null : snapshot.get(scratchKey(index - inMemory.size()));
             return decode(Objects.requireNonNull(value, "the scan has not reached this entry"));
@@ -184,9 +184,7 @@ final class Segment {
         private static IncomingUnit.Staged decode(byte[] value) {
             ByteReader in = new ByteReader(value);
             DocumentKey key = new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
-            Delta delta = DeltaCodec.read(in);
-            in.expectEnd();
-            return new IncomingUnit.Staged(key, delta);
+            return StagedCodec.decode(key, in);
         }
 
         @Override

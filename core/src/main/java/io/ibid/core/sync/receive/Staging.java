@@ -71,7 +71,7 @@ final class Staging {
     }
 
     void add(DocumentKey key, Delta delta) {
-        byte[] encoded = DeltaCodec.encode(delta);
+        byte[] encoded = memory.storage().codec().encode(delta);
         if (open == null) {
             open = new Segment(memory);
         }

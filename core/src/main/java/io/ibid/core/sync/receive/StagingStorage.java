@@ -22,7 +22,8 @@ final class StagingStorage {
     private final long sessionBytesMax;
     private final StagingQuota quota;
 
-    private final Queue<Write> writes = new ArrayDeque<>();
+    private final StagedCodec codec = new StagedCodec();
+private final Queue<Write> writes = new ArrayDeque<>();
 
     private boolean isWriting;
     private long lastSegmentId;
@@ -37,7 +38,9 @@ final class StagingStorage {
         this.quota = new StagingQuota(config.stagingBytesMax());
     }
 
-    StagingQuota quota() {
+    StagedCodec codec() { return codec; }
+
+StagingQuota quota() {
         return quota;
     }
 

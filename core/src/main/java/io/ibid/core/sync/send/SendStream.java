@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Logs;
@@ -132,7 +133,13 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         DocumentKey key = record.key();
-        Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
+PlainFields plain = isDigest ? null : PlainFields.of(record, base);
+if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
+context.out().lane(number).append(key, plain);
+onWritten(key);
+return true;
+}
+Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
         SetAsideReason violation = EntryBounds.violation(
                 key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().supportsLargeVectors());
         if (violation != null) {
@@ -143,13 +150,16 @@ final class SendStream {
         if (isDigest) {
             writer.appendDigest(key, delta.vv());
         } else {
-            writer.append(key, delta);
-        }
-        documentsSinceCut++;
+            writer.append(key, delta); }
+onWritten(key);
+return true;
+}
+
+private void onWritten(DocumentKey key) {
+documentsSinceCut++;
         context.statistics().countSentDocument();
         context.host().peers().traffic().countSentDocument();
         context.setAside().onSent(key, number);
-        return true;
     }
 
     /** Handles a queued document that has been evicted here. */

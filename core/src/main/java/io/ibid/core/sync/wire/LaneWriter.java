@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
@@ -32,7 +33,14 @@ public final class LaneWriter {
         return appendEntry(key);
     }
 
-    /**
+    /** Like {@link #append(DocumentKey, Delta)} for the delta of the whole document. */
+public int append(DocumentKey key, PlainFields document) {
+entry.clear();
+entries.write(entry, key, document);
+return appendEntry(key);
+}
+
+/**
      * Appends the digest of one document's change, for a receiver in lazy mode.
      *
      * @return the bytes appended

@@ -1,0 +1,87 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.crdt.DeltaCodec;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A backfill that is sent straight from records and stored without a merge ends like one that extracts and merges all deltas. */
+class PlainDocumentsTest {
+    private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
+    private static final int CARS = 60;
+
+    @BeforeAll
+    static void be_quiet() {
+        SessionScene.be_quiet();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1000000", "false, 500", "true, 1000000", "true, 500"})
+    void both_ways_store_the_same(boolean isFiltered, long stagedBytesInMemory) {
+        String query = isFiltered ? BLUE : SessionScene.CARS;
+        List<String> merged = download(0, query, stagedBytesInMemory);
+        assertThat(merged).hasSizeGreaterThan(CARS / 3);
+        assertThat(download(StoreThreshold.PLAIN_DOCUMENT_SLOTS.value(), query, stagedBytesInMemory))
+                .isEqualTo(merged);
+    }
+
+    private static List<String> download(long plainSlots, String query, long stagedBytesInMemory) {
+        Tuning tuning = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots);
+        try (Tuning.Scope scope = tuning.install()) {
+            Lab lab = new Lab(stagedBytesInMemory, 1 << 20, 256 << 20);
+            SimulatedPeer server = lab.peer(true);
+            SimulatedPeer device = lab.peer(false);
+            lab.start(server, List.of());
+            lab.write(server, t -> {
+                for (int i = 0; i < CARS; i++) {
+                    Lab.insert(t, "cars", "c" + i, "color", i % 2 == 0 ? "blue" : "red", "miles", i);
+                }
+            });
+            lab.write(server, t -> Lab.set(t, "cars", "c2", "miles", 1_000));
+            lab.write(server, t -> Lab.delete(t, "cars", "c4"));
+
+            // The device has its own version of one document, and has evicted its own version of another.
+            lab.start(device, List.of(server));
+            lab.write(device, t -> Lab.insert(t, "cars", "c6", "owner", "ann"));
+            lab.write(device, t -> Lab.insert(t, "cars", "c8", "owner", "bob"));
+            lab.write(device, t -> Lab.evict(t, "cars", "c8"));
+            lab.subscribe(device, query);
+            lab.run(5_000);
+
+            assertThat(Lab.field(device, "cars", "c2", "miles")).isEqualTo("1000");
+            assertThat(Lab.field(device, "cars", "c6", "owner")).isEqualTo("ann");
+            assertThat(Lab.field(device, "cars", "c6", "miles")).isEqualTo("6");
+            return contents(device);
+        }
+    }
+
+    /** Each document with the store that it came from, its flags, its size and all its cells. */
+    private static List<String> contents(SimulatedPeer peer) {
+        List<String> lines = new ArrayList<>();
+        try (Published state = Lab.process(peer).database().published();
+                ChangeScan scan = state.changes(null, 0, null)) {
+            for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
+                Record record = state.record(entry.key());
+                if (record != null) {
+                    byte[] cells = DeltaCodec.encode(record.document().extract(Known.NOTHING));
+                    lines.add(entry.key() + " " + entry.origin() + " " + record.flags() + " " + record.sizeBytes() + " "
+                            + HexFormat.of().formatHex(cells));
+                }
+            }
+        }
+        return lines.stream().sorted().toList();
+    }
+}
