@@ -1,5 +1,6 @@
 package io.ibid.bench;
 
+import io.ibid.bench.cold.ColdBenchmarks;
 import io.ibid.bench.observers.ObserversBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
 import io.ibid.bench.sdk.SdkBenchmarks;
@@ -64,6 +65,7 @@ public final class Bench {
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(SdkBenchmarks.all());
+        rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
         return List.copyOf(rows);
     }

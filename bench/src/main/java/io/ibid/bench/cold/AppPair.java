@@ -1,0 +1,71 @@
+package io.ibid.bench.cold;
+
+import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.Folders;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A sender with a loaded database and a receiver with an empty one, both in fresh JVMs. Confined to one thread. */
+final class AppPair implements AutoCloseable {
+    private final Path receiverFolder;
+    private final AppProcess sender;
+    private final AppProcess receiver;
+
+    /** @param loaded the sender's database; the receiver's is made beside it */
+    AppPair(Path loaded) throws IOException {
+        receiverFolder = Files.createTempDirectory(loaded.toAbsolutePath().getParent(), "receiver");
+        sender = new AppProcess(loaded);
+        receiver = new AppProcess(receiverFolder);
+    }
+
+    /** What a first sync has taken. The processor time is that of both sides. */
+    record Cost(double wallMs, double cpuMs) {}
+
+    /** Measures from the receiver's {@code sync.start()} until a query there counts all documents. */
+    Cost firstSync(int documents) throws IOException {
+        int port = freePort();
+        sender.call("listen", port);
+        receiver.call("subscribe");
+        if (receiver.call("count") != 0) {
+            throw new BenchmarkFailure("the receiver has documents before its first sync");
+        }
+        double cpuBeforeMs = cpuMs();
+        long startedNs = System.nanoTime();
+        receiver.call("connect", port);
+        long received = receiver.call("await", documents);
+        Cost cost = new Cost((System.nanoTime() - startedNs) / 1e6, cpuMs() - cpuBeforeMs);
+        if (received != documents) {
+            throw new BenchmarkFailure("the receiver has " + received + " documents instead of " + documents);
+        }
+        return cost;
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    AppProcess sender() {
+        return sender;
+    }
+
+    AppProcess receiver() {
+        return receiver;
+    }
+
+    double cpuMs() {
+        return sender.cpuMs() + receiver.cpuMs();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (sender) {
+            receiver.close();
+        }
+        Folders.delete(receiverFolder);
+    }
+}

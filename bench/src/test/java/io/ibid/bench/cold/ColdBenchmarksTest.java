@@ -1,0 +1,43 @@
+package io.ibid.bench.cold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ColdBenchmarksTest {
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void the_rows_have_the_names_that_scripts_ask_for() {
+        assertThat(ColdBenchmarks.all().stream().map(Benchmark::name))
+                .containsExactly("cold/open", "cold/first-10k", "cold/first-100k", "cold/update", "cold/memory");
+    }
+
+    @Test
+    @Tag("long")
+    void updates_follow_a_first_sync_between_fresh_processes() throws IOException, InterruptedException {
+        List<Measurement> lines = new UpdateBenchmark("cold/test", 100, 10).run(Settings.trial(folder));
+        assertThat(lines).extracting(Measurement::bench).containsExactly("cold/test", "cold/test-p99", "cold/test-cpu");
+        assertThat(lines.get(0).value()).isPositive().isLessThanOrEqualTo(lines.get(1).value());
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    void resident_memory_is_that_of_a_jvm() throws IOException, InterruptedException {
+        List<Measurement> lines = new MemoryBenchmark("cold/test", 100).run(Settings.trial(folder));
+        assertThat(lines.getFirst().value()).isBetween(30.0, 1_000.0);
+    }
+}
