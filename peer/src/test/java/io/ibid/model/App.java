@@ -1,6 +1,5 @@
 package io.ibid.model;
 
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
@@ -10,6 +9,7 @@ import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSyncSubscription;
 import io.ibid.DittoTransaction;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -74,8 +74,8 @@ final class App {
     /** The tiniest sort would scan a thousand documents once for each row, which takes minutes. */
     static Tuning tinyTuning(long seed) {
         Tuning tuning = Tuning.tiny(seed).with(QueryThreshold.INDEX_SORT_BYTES, 16 << 10);
-// Some seeds extract and merge every document, so that the same model checks both ways of a backfill.
-return seed % 4 == 1 ? tuning.with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, 0) : tuning;
+        // Some seeds extract and merge every document, so that the same model checks both ways of a backfill.
+        return seed % 4 == 1 ? tuning.with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, 0) : tuning;
     }
 
     void open(String folder) {

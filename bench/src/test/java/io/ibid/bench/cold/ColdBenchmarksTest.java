@@ -30,7 +30,9 @@ final class ColdBenchmarksTest {
     void updates_follow_a_first_sync_between_fresh_processes() throws IOException, InterruptedException {
         List<Measurement> lines = new UpdateBenchmark("cold/test", 100, 10).run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::bench).containsExactly("cold/test", "cold/test-p99", "cold/test-cpu");
-        assertThat(lines.get(0).value()).isPositive().isLessThanOrEqualTo(lines.get(1).value());
+        assertThat(lines.get(0).value())
+                .isPositive()
+                .isLessThanOrEqualTo(lines.get(1).value());
     }
 
     @Test

@@ -85,7 +85,10 @@ public record Delta(
     }
 
     private void requireValid(SlotKey key, Slot slot) {
-        if (StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth())) { throw new MalformedException("a delta has a slot at a path of " + key.path().depth() + " keys"); }
+        if (StoreThreshold.FIELD_PATH_KEYS.isExceededBy(key.path().depth())) {
+            throw new MalformedException(
+                    "a delta has a slot at a path of " + key.path().depth() + " keys");
+        }
         for (int i = 0; i < slot.size(); i++) {
             Cell cell = slot.cell(i);
             require(

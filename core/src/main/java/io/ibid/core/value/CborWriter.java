@@ -142,9 +142,11 @@ final class CborWriter {
         }
     }
 
-    static void integer(ByteWriter out, long value) { head(out, value < 0 ? NEGATIVE : UNSIGNED, value ^ (value >> 63)); }
+    static void integer(ByteWriter out, long value) {
+        head(out, value < 0 ? NEGATIVE : UNSIGNED, value ^ (value >> 63));
+    }
 
-static void head(ByteWriter out, int major, long argument) {
+    static void head(ByteWriter out, int major, long argument) {
         int type = major << 5;
         if (argument >= 0 && argument < 24) {
             out.u8(type | (int) argument);

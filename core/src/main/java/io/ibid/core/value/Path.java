@@ -1,8 +1,8 @@
 package io.ibid.core.value;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The keys that lead from a document's root to a field; the empty path is the root itself. Ordered key by key by code point. */
 public record Path(List<String> keys) implements Comparable<Path> {
@@ -21,8 +21,10 @@ public record Path(List<String> keys) implements Comparable<Path> {
         if (keys.isEmpty()) {
             return new Path(List.of(key));
         }
-        if (keys.size() == 1) { return new Path(List.of(keys.get(0), key)); }
-List<String> extended = new ArrayList<>(keys.size() + 1);
+        if (keys.size() == 1) {
+            return new Path(List.of(keys.get(0), key));
+        }
+        List<String> extended = new ArrayList<>(keys.size() + 1);
         extended.addAll(keys);
         extended.add(key);
         return new Path(extended);
@@ -67,21 +69,22 @@ List<String> extended = new ArrayList<>(keys.size() + 1);
     }
 
     // Written out: the methods that the JVM makes for a record and a list are slow until they are fully compiled.
-@Override
-public boolean equals(@Nullable Object other) {
-return other instanceof Path that && keys.size() == that.keys.size() && startsWith(that);
-}
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Path that && keys.size() == that.keys.size() && startsWith(that);
+    }
 
-@Override
-public int hashCode() {
-int hash = 1;
-for (int i = 0; i < keys.size(); i++) {
-hash = 31 * hash + keys.get(i).hashCode();
-}
-return hash;
-}
+    @Override
+    public int hashCode() {
+        int hash = 1;
+        for (int i = 0; i < keys.size(); i++) {
+            hash = 31 * hash + keys.get(i).hashCode();
+        }
+        return hash;
+    }
 
-@Override public String toString() {
+    @Override
+    public String toString() {
         return String.join(".", keys);
     }
 }

@@ -1,6 +1,5 @@
 package io.ibid.peer.transport;
 
-import java.security.spec.ECParameterSpec;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.math.BigInteger;
@@ -9,6 +8,7 @@ import java.security.KeyFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECFieldFp;
+import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
@@ -26,14 +26,17 @@ public final class PublicPoint {
     private PublicPoint() {}
 
     /** A class of its own, because loading the first class of Bouncy Castle verifies the signature of its jar, which is slow. */
-private static final class Curve {
-private static final X9ECParameters P256 = CustomNamedCurves.getByName("secp256r1");
+    private static final class Curve {
+        private static final X9ECParameters P256 = CustomNamedCurves.getByName("secp256r1");
 
-static ECPoint timesGenerator(BigInteger factor) {
-org.bouncycastle.math.ec.ECPoint product = new FixedPointCombMultiplier().multiply(P256.getG(), factor).normalize();
-return new ECPoint(product.getAffineXCoord().toBigInteger(), product.getAffineYCoord().toBigInteger());
-}
-}
+        static ECPoint timesGenerator(BigInteger factor) {
+            org.bouncycastle.math.ec.ECPoint product =
+                    new FixedPointCombMultiplier().multiply(P256.getG(), factor).normalize();
+            return new ECPoint(
+                    product.getAffineXCoord().toBigInteger(),
+                    product.getAffineYCoord().toBigInteger());
+        }
+    }
 
     public static byte[] of(ECPublicKey key) {
         BigInteger x = key.getW().getAffineX();
@@ -59,32 +62,33 @@ return new ECPoint(product.getAffineXCoord().toBigInteger(), product.getAffineYC
     }
 
     /** SEC 1, section 2.3.4. The prime of P-256 is 3 modulo 4, so one power gives the square root if there is one. */
-private static ECPoint decompress(byte[] point, EllipticCurve curve) {
-if (point.length != BYTES || (point[0] != 2 && point[0] != 3)) {
-throw new IllegalArgumentException("not a compressed point");
-}
-BigInteger p = prime(curve);
-BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
-BigInteger square = ySquared(curve, x);
-BigInteger y = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
-if (x.compareTo(p) >= 0 || !y.pow(2).mod(p).equals(square)) {
-throw new IllegalArgumentException("no point has this x coordinate");
-}
-return new ECPoint(x, y.testBit(0) == (point[0] == 3) ? y : p.subtract(y));
-}
+    private static ECPoint decompress(byte[] point, EllipticCurve curve) {
+        if (point.length != BYTES || (point[0] != 2 && point[0] != 3)) {
+            throw new IllegalArgumentException("not a compressed point");
+        }
+        BigInteger p = prime(curve);
+        BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
+        BigInteger square = ySquared(curve, x);
+        BigInteger y = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
+        if (x.compareTo(p) >= 0 || !y.pow(2).mod(p).equals(square)) {
+            throw new IllegalArgumentException("no point has this x coordinate");
+        }
+        return new ECPoint(x, y.testBit(0) == (point[0] == 3) ? y : p.subtract(y));
+    }
 
-private static BigInteger prime(EllipticCurve curve) {
-return ((ECFieldFp) curve.getField()).getP();
-}
+    private static BigInteger prime(EllipticCurve curve) {
+        return ((ECFieldFp) curve.getField()).getP();
+    }
 
-private static BigInteger ySquared(EllipticCurve curve, BigInteger x) {
-return x.pow(2).add(curve.getA()).multiply(x).add(curve.getB()).mod(prime(curve));
-}
+    private static BigInteger ySquared(EllipticCurve curve, BigInteger x) {
+        return x.pow(2).add(curve.getA()).multiply(x).add(curve.getB()).mod(prime(curve));
+    }
 
-/** Whether it is a point of its curve, as it is not with a wrong bit; takes a few microseconds. */
+    /** Whether it is a point of its curve, as it is not with a wrong bit; takes a few microseconds. */
     public static boolean isOnCurve(ECPublicKey key) {
         EllipticCurve curve = key.getParams().getCurve();
-        ECPoint w = key.getW(); return w.getAffineY().pow(2).mod(prime(curve)).equals(ySquared(curve, w.getAffineX()));
+        ECPoint w = key.getW();
+        return w.getAffineY().pow(2).mod(prime(curve)).equals(ySquared(curve, w.getAffineX()));
     }
 
     /** The public key that belongs to a private one. */

@@ -1,6 +1,5 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
@@ -21,6 +20,7 @@ import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.StoreId;
@@ -283,11 +283,12 @@ public final class Apply {
                 } else if (!unit.repeated().contains(position)) {
                     boolean absent = sameState && unit.absent().get(position);
                     PlainDocument plain = staged.plain();
-if (absent && plain != null && !hasPast(staged.key())) {
-insert(staged.key(), plain, supplier);
-} else {
-Held held = absent ? absent(staged.key()) : load(staged.key()); write(staged.key(), merge(held, staged, supplier));
-}
+                    if (absent && plain != null && !hasPast(staged.key())) {
+                        insert(staged.key(), plain, supplier);
+                    } else {
+                        Held held = absent ? absent(staged.key()) : load(staged.key());
+                        write(staged.key(), merge(held, staged, supplier));
+                    }
                 }
             }
             for (int[] chain : unit.repeated().chains()) {
@@ -310,18 +311,19 @@ Held held = absent ? absent(staged.key()) : load(staged.key()); write(staged.key
     }
 
     /** Whether a document that is not here has left a retained copy or a purge record, with which a delta must be merged. */
-private boolean hasPast(DocumentKey key) {
-return retained.get(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
-}
+    private boolean hasPast(DocumentKey key) {
+        return retained.get(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
+    }
 
-/** Stores a document of which nothing is known here, without a merge. */
-private void insert(DocumentKey key, PlainDocument document, int supplier) {
-tables.write(tables.collection(key.collection()), key, null, writer.encode(document), null, document::vv, supplier);
-relieve();
-touch(key, supplier);
-}
+    /** Stores a document of which nothing is known here, without a merge. */
+    private void insert(DocumentKey key, PlainDocument document, int supplier) {
+        tables.write(
+                tables.collection(key.collection()), key, null, writer.encode(document), null, document::vv, supplier);
+        relieve();
+        touch(key, supplier);
+    }
 
-/** The supplier is behind on the document. */
+    /** The supplier is behind on the document. */
     private void owe(DocumentKey key) {
         StoreId supplier = ((Change.Unit) change).unit().supplier();
         batch.put(
@@ -398,8 +400,16 @@ touch(key, supplier);
                     null,
                     change.hlc(),
                     held.origin());
-            touch(key, held.origin()); } }
+            touch(key, held.origin());
+        }
+    }
 
-private void touch(DocumentKey key, int origin) {
-if (!StoreThreshold.UNIT_TOUCHED_DOCUMENTS.isReachedBy(touched.size())) { touched.add(new Touch(key, false, origin == 0 ? null : base.names().stores.name(origin))); } else { isUnitForgotten = true; } }
+    private void touch(DocumentKey key, int origin) {
+        if (!StoreThreshold.UNIT_TOUCHED_DOCUMENTS.isReachedBy(touched.size())) {
+            touched.add(new Touch(
+                    key, false, origin == 0 ? null : base.names().stores.name(origin)));
+        } else {
+            isUnitForgotten = true;
+        }
+    }
 }

@@ -1,13 +1,13 @@
 package io.ibid.core.store.change;
 
-import java.util.Objects;
-import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.StoreId;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,47 +53,47 @@ public interface IncomingUnit {
     }
 
     /** One delta for one document. Confined to the thread of its walk. */
-final class Staged {
-private final DocumentKey key;
-private final @Nullable PlainDocument plain;
+    final class Staged {
+        private final DocumentKey key;
+        private final @Nullable PlainDocument plain;
 
-/** Of a plain document, null until it is needed. */
-private @Nullable Delta delta;
+        /** Of a plain document, null until it is needed. */
+        private @Nullable Delta delta;
 
-public Staged(DocumentKey key, Delta delta) {
-this.key = key;
-this.plain = null;
-this.delta = delta;
-}
+        public Staged(DocumentKey key, Delta delta) {
+            this.key = key;
+            this.plain = null;
+            this.delta = delta;
+        }
 
-public Staged(DocumentKey key, PlainDocument plain) {
-this.key = key;
-this.plain = plain;
-}
+        public Staged(DocumentKey key, PlainDocument plain) {
+            this.key = key;
+            this.plain = plain;
+        }
 
-public DocumentKey key() {
-return key;
-}
+        public DocumentKey key() {
+            return key;
+        }
 
-/** The delta in the form that needs no merge where the document is new; null if it was not staged so. */
-public @Nullable PlainDocument plain() {
-return plain;
-}
+        /** The delta in the form that needs no merge where the document is new; null if it was not staged so. */
+        public @Nullable PlainDocument plain() {
+            return plain;
+        }
 
-/** Costs a decoding of a plain document, which {@link #vv} and {@link #floor} do not. */
-public Delta delta() {
-if (delta == null) {
-delta = Objects.requireNonNull(plain).toDelta(key);
-}
-return delta;
-}
+        /** Costs a decoding of a plain document, which {@link #vv} and {@link #floor} do not. */
+        public Delta delta() {
+            if (delta == null) {
+                delta = Objects.requireNonNull(plain).toDelta(key);
+            }
+            return delta;
+        }
 
-public VersionVector vv() {
-return plain == null ? delta().vv() : plain.vv();
-}
+        public VersionVector vv() {
+            return plain == null ? delta().vv() : plain.vv();
+        }
 
-public VersionVector floor() {
-return plain == null ? delta().floor() : VersionVector.EMPTY;
-}
-}
+        public VersionVector floor() {
+            return plain == null ? delta().floor() : VersionVector.EMPTY;
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.DocumentBounds;
@@ -19,6 +18,7 @@ import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.SeenKeys;
@@ -156,13 +156,17 @@ final class UnitDecision {
     private void decide(int position, IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
-Record record = head.record(key);
+        Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
         if (!staged.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
             needed.set(position);
         } else if (record == null && !isWanted(staged)) {
             unwanted.set(position);
-        } else if (vv.isAtMost(here)) { behind.set(position, !here.isAtMost(vv)); } else if (record == null ? fitsAbsent(staged) : fits(record, here, staged.delta())) { accept(position, vv, record == null); follow(key, here, vv);
+        } else if (vv.isAtMost(here)) {
+            behind.set(position, !here.isAtMost(vv));
+        } else if (record == null ? fitsAbsent(staged) : fits(record, here, staged.delta())) {
+            accept(position, vv, record == null);
+            follow(key, here, vv);
         } else {
             refusals.add(Refusals.Reason.BOUNDS, key);
         }
@@ -175,9 +179,15 @@ Record record = head.record(key);
     }
 
     /** A document that is not here is joined with its retained copy, if there is one. */
-    private boolean fitsAbsent(IncomingUnit.Staged staged) { Record copy = retained.get(staged.key());
-if (copy != null) { return fits(copy, copy.vv(), staged.delta()); }
-return staged.plain() != null || DocumentBounds.surelyFits(0, 0, staged.delta()) || DocumentBounds.fits(new Document(), staged.delta()); }
+    private boolean fitsAbsent(IncomingUnit.Staged staged) {
+        Record copy = retained.get(staged.key());
+        if (copy != null) {
+            return fits(copy, copy.vv(), staged.delta());
+        }
+        return staged.plain() != null
+                || DocumentBounds.surelyFits(0, 0, staged.delta())
+                || DocumentBounds.fits(new Document(), staged.delta());
+    }
 
     /** Notes what is new, and whether it should have been here before. */
     private void follow(DocumentKey key, VersionVector before, VersionVector after) {
@@ -191,21 +201,28 @@ return staged.plain() != null || DocumentBounds.surelyFits(0, 0, staged.delta())
         return image.eviction(image.collection(key.collection()), key.id()) != null;
     }
 
-    private void accept(int position, VersionVector vv, boolean isAbsent) { accepted.set(position); absent.set(position, isAbsent); head.observe(vv);
+    private void accept(int position, VersionVector vv, boolean isAbsent) {
+        accepted.set(position);
+        absent.set(position, isAbsent);
+        head.observe(vv);
     }
 
     /** A document that is not here is taken when a subscription selects it as it would become. */
     private boolean isWanted(IncomingUnit.Staged staged) {
-DocumentKey key = staged.key();
+        DocumentKey key = staged.key();
         return switch (unit.reception().interest(key.collection())) {
             case ALL -> true;
             case NONE -> false;
             case SOME -> {
-PlainDocument plain = staged.plain();
-if (plain != null && retained.get(key) == null) {
-yield unit.reception().selects(key.collection(), plain.toRecord(key, ablation).row());
-}
-Document document = new Document(); document.merge(staged.delta(), 1, ablation);
+                PlainDocument plain = staged.plain();
+                if (plain != null && retained.get(key) == null) {
+                    yield unit.reception()
+                            .selects(
+                                    key.collection(),
+                                    plain.toRecord(key, ablation).row());
+                }
+                Document document = new Document();
+                document.merge(staged.delta(), 1, ablation);
                 yield isSelected(key, document);
             }
         };
@@ -268,8 +285,7 @@ Document document = new Document(); document.merge(staged.delta(), 1, ablation);
         if (!course.document.applicable(delta, ablation)
                 || (forgotten && !delta.floor().isAtMost(course.here))) {
             course.missing = course.missing.join(delta.vv());
-        } else if (!DocumentBounds.fits(course.document, delta)
-                || (course.record == null && !fitsAbsent(staged))) {
+        } else if (!DocumentBounds.fits(course.document, delta) || (course.record == null && !fitsAbsent(staged))) {
             course.refused = course.refused.join(delta.vv());
         } else if (course.document.merge(delta, 1, ablation).changed()) {
             course.news.add(position);

@@ -99,10 +99,10 @@ public final class PurgeRecords {
     }
 
     public boolean contains(int collection, DocumentId id) {
-return horizon(collection) != 0 && base.snapshot().get(Keys.purgeRecord(collection, id)) != null;
-}
+        return horizon(collection) != 0 && base.snapshot().get(Keys.purgeRecord(collection, id)) != null;
+    }
 
-private static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
+    private static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
         for (int i = 0; i < delta.slots().size(); i++) {
             Slot slot = delta.slots().slot(i);
             for (int j = 0; j < slot.size(); j++) {

@@ -1,8 +1,8 @@
 package io.ibid.core.store.record;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.ValueOrder;
+import org.jspecify.annotations.Nullable;
 
 /** Names one document of a database. Ordered by collection name (code points), then id. Immutable. */
 public record DocumentKey(String collection, DocumentId id) implements Comparable<DocumentKey> {
@@ -23,14 +23,17 @@ public record DocumentKey(String collection, DocumentId id) implements Comparabl
     @Override
     public int compareTo(DocumentKey other) {
         int order = ValueOrder.KEYS.compare(collection, other.collection);
-        return order != 0 ? order : id.compareTo(other.id); }
+        return order != 0 ? order : id.compareTo(other.id);
+    }
 
-// Written out: the methods that the JVM makes for a record are slow until they are fully compiled.
-@Override
-public boolean equals(@Nullable Object other) {
-return other instanceof DocumentKey that && collection.equals(that.collection) && id.equals(that.id);
-}
+    // Written out: the methods that the JVM makes for a record are slow until they are fully compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof DocumentKey that && collection.equals(that.collection) && id.equals(that.id);
+    }
 
-@Override
-public int hashCode() { return 31 * collection.hashCode() + id.hashCode(); }
+    @Override
+    public int hashCode() {
+        return 31 * collection.hashCode() + id.hashCode();
+    }
 }

@@ -66,7 +66,8 @@ public final class PlainDocument {
                 && delta.epochs().isEmpty()
                 && delta.hint() == null
                 && RecordWriter.arePlain(delta.slots())
-                && !StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(delta.slots().size())
+                && !StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(
+                        delta.slots().size())
                 && DocumentBounds.surelyFits(0, 0, delta);
     }
 

@@ -30,7 +30,8 @@ public record PlainFields(VersionVector vv, Dot exists, List<Field> fields, byte
 
     /** Returns null unless the document is plain and the receiver has nothing; then a delta must be extracted. */
     public static @Nullable PlainFields of(Record record, Known base) {
-        boolean hasNothing = (base instanceof Known.ByCommit byCommit && byCommit.commit() == 0) || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty());
+        boolean hasNothing = (base instanceof Known.ByCommit byCommit && byCommit.commit() == 0)
+                || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty());
         return hasNothing && !record.isTombstone() ? record.guarded(() -> new Reader(record).read()) : null;
     }
 

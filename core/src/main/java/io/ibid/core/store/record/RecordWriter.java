@@ -1,6 +1,5 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -8,6 +7,7 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
@@ -85,13 +85,20 @@ public final class RecordWriter {
     }
 
     /** Encodes a document that is new here: the same bytes as if it had been merged into an empty one first. */
-public Encoded encode(PlainDocument document) {
-body.clear().bytes(document.value());
-tail.plain(document.vv(), Arrivals.NONE.of(document.dots()), document.dots());
-return new Encoded(document.flags(), takeBody(), document.value().length, 0, tail.greatestActor(), 0, document.hasTokens());
-}
+    public Encoded encode(PlainDocument document) {
+        body.clear().bytes(document.value());
+        tail.plain(document.vv(), Arrivals.NONE.of(document.dots()), document.dots());
+        return new Encoded(
+                document.flags(),
+                takeBody(),
+                document.value().length,
+                0,
+                tail.greatestActor(),
+                0,
+                document.hasTokens());
+    }
 
-/** Encodes a document as it becomes when this event overwrites some of its fields. */
+    /** Encodes a document as it becomes when this event overwrites some of its fields. */
     public Encoded overwritten(Overwrite overwrite, Dot event) {
         body.clear();
         overwrite.writeValue(value);
@@ -117,11 +124,11 @@ return new Encoded(document.flags(), takeBody(), document.value().length, 0, tai
     }
 
     private static boolean isPlain(Document document) {
-return document.epochs().isEmpty() && arePlain(document.slots());
-}
+        return document.epochs().isEmpty() && arePlain(document.slots());
+    }
 
-/** Whether the slots are, besides EXIST, exactly the leaves of the value. */
-static boolean arePlain(Slots slots) {
+    /** Whether the slots are, besides EXIST, exactly the leaves of the value. */
+    static boolean arePlain(Slots slots) {
         int size = slots.size();
         if (size == 0 || slots.key(0).type() != null) {
             return false;
@@ -157,38 +164,39 @@ static boolean arePlain(Slots slots) {
     }
 
     private Encoded plain(Document document, long commit) {
-Slots slots = document.slots();
-map(slots, 1, slots.size(), 0);
-int valueBytes = body.size();
-tail.plain(document, commit);
-return new Encoded(plainFlags(slots), takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens(slots));
-}
+        Slots slots = document.slots();
+        map(slots, 1, slots.size(), 0);
+        int valueBytes = body.size();
+        tail.plain(document, commit);
+        return new Encoded(plainFlags(slots), takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens(slots));
+    }
 
-/** Encodes only the value of these {@link #arePlain plain} slots. */
-PlainDocument plainDocument(VersionVector vv, Dot[] dots, Slots slots) {
-body.clear();
-map(slots, 1, slots.size(), 0);
-return new PlainDocument(vv, dots, plainFlags(slots), hasTokens(slots), takeBody());
-}
+    /** Encodes only the value of these {@link #arePlain plain} slots. */
+    PlainDocument plainDocument(VersionVector vv, Dot[] dots, Slots slots) {
+        body.clear();
+        map(slots, 1, slots.size(), 0);
+        return new PlainDocument(vv, dots, plainFlags(slots), hasTokens(slots), takeBody());
+    }
 
-private static int plainFlags(Slots slots) {
-int flags = RecordFlags.EXISTS | (slots.size() > 1 ? RecordFlags.FIELDS : 0);
-for (int i = 1; i < slots.size(); i++) {
-if (slots.slot(i).cell(0) instanceof Cell.Attachment || slots.key(i).path().depth() > 1) {
-return flags | RecordFlags.TYPED;
-}
-}
-return flags;
-}
+    private static int plainFlags(Slots slots) {
+        int flags = RecordFlags.EXISTS | (slots.size() > 1 ? RecordFlags.FIELDS : 0);
+        for (int i = 1; i < slots.size(); i++) {
+            if (slots.slot(i).cell(0) instanceof Cell.Attachment
+                    || slots.key(i).path().depth() > 1) {
+                return flags | RecordFlags.TYPED;
+            }
+        }
+        return flags;
+    }
 
-private static boolean hasTokens(Slots slots) {
-for (int i = 1; i < slots.size(); i++) {
-if (slots.slot(i).cell(0) instanceof Cell.Attachment) {
-return true;
-}
-}
-return false;
-}
+    private static boolean hasTokens(Slots slots) {
+        for (int i = 1; i < slots.size(); i++) {
+            if (slots.slot(i).cell(0) instanceof Cell.Attachment) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** The map of the slots [from, to), whose paths agree in their first {@code depth} keys. */
     private void map(Slots slots, int from, int to, int depth) {

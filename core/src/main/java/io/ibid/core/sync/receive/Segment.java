@@ -1,7 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.crdt.Delta;
-import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;

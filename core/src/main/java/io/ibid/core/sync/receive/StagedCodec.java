@@ -8,7 +8,6 @@ import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.DocumentId;
 
 /** The bytes of a staged delta: a {@link PlainDocument} where the delta is one, and else the delta itself. Encoding is for the loop only. */
 final class StagedCodec {
@@ -18,7 +17,8 @@ final class StagedCodec {
     private final PlainDocument.Converter converter = new PlainDocument.Converter();
     private final ByteWriter out = new ByteWriter();
 
-    byte[] encode(Delta delta) { out.clear();
+    byte[] encode(Delta delta) {
+        out.clear();
         PlainDocument plain = converter.convert(delta);
         if (plain == null) {
             DeltaCodec.write(out.u8(DELTA), delta);
@@ -33,7 +33,7 @@ final class StagedCodec {
     }
 
     /** Reads to the end. */
-static IncomingUnit.Staged decode(DocumentKey key, ByteReader in) {
+    static IncomingUnit.Staged decode(DocumentKey key, ByteReader in) {
         IncomingUnit.Staged staged = in.u8() == PLAIN
                 ? new IncomingUnit.Staged(key, PlainDocument.read(in))
                 : new IncomingUnit.Staged(key, DeltaCodec.read(in));

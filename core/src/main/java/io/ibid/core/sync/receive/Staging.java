@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.Delta;
-import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;

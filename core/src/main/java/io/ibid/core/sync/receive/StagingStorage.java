@@ -23,7 +23,7 @@ final class StagingStorage {
     private final StagingQuota quota;
 
     private final StagedCodec codec = new StagedCodec();
-private final Queue<Write> writes = new ArrayDeque<>();
+    private final Queue<Write> writes = new ArrayDeque<>();
 
     private boolean isWriting;
     private long lastSegmentId;
@@ -38,9 +38,11 @@ private final Queue<Write> writes = new ArrayDeque<>();
         this.quota = new StagingQuota(config.stagingBytesMax());
     }
 
-    StagedCodec codec() { return codec; }
+    StagedCodec codec() {
+        return codec;
+    }
 
-StagingQuota quota() {
+    StagingQuota quota() {
         return quota;
     }
 

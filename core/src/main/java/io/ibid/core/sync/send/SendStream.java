@@ -1,12 +1,12 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -133,13 +133,13 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         DocumentKey key = record.key();
-PlainFields plain = isDigest ? null : PlainFields.of(record, base);
-if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
-context.out().lane(number).append(key, plain);
-onWritten(key);
-return true;
-}
-Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
+        PlainFields plain = isDigest ? null : PlainFields.of(record, base);
+        if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
+            context.out().lane(number).append(key, plain);
+            onWritten(key);
+            return true;
+        }
+        Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
         SetAsideReason violation = EntryBounds.violation(
                 key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().supportsLargeVectors());
         if (violation != null) {
@@ -150,13 +150,14 @@ Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(b
         if (isDigest) {
             writer.appendDigest(key, delta.vv());
         } else {
-            writer.append(key, delta); }
-onWritten(key);
-return true;
-}
+            writer.append(key, delta);
+        }
+        onWritten(key);
+        return true;
+    }
 
-private void onWritten(DocumentKey key) {
-documentsSinceCut++;
+    private void onWritten(DocumentKey key) {
+        documentsSinceCut++;
         context.statistics().countSentDocument();
         context.host().peers().traffic().countSentDocument();
         context.setAside().onSent(key, number);

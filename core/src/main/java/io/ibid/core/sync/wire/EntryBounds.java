@@ -1,9 +1,9 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
@@ -37,20 +37,23 @@ public final class EntryBounds {
     }
 
     /** Whether every reader accepts the document. If that is not certain, {@link #violation} decides on its delta. */
-public static boolean surelyFits(PlainFields document, int recordBytes) {
-long pathChars = 0;
-for (PlainFields.Field field : document.fields()) { pathChars += chars(field.path()); }
-long cells = document.fields().size() + 1L;
-return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
-&& cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
-&& bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes) <= SyncThreshold.ENTRY_BYTES.value();
-}
+    public static boolean surelyFits(PlainFields document, int recordBytes) {
+        long pathChars = 0;
+        for (PlainFields.Field field : document.fields()) {
+            pathChars += chars(field.path());
+        }
+        long cells = document.fields().size() + 1L;
+        return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
+                && cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
+                && bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes)
+                        <= SyncThreshold.ENTRY_BYTES.value();
+    }
 
-private static long bytesAtMost(long pathChars, long items, int recordBytes) {
-return BYTES_PER_CHAR * pathChars + BYTES_PER_CELL * items + (long) VALUE_GROWTH * recordBytes;
-}
+    private static long bytesAtMost(long pathChars, long items, int recordBytes) {
+        return BYTES_PER_CHAR * pathChars + BYTES_PER_CELL * items + (long) VALUE_GROWTH * recordBytes;
+    }
 
-private static boolean hasLargeVector(Delta delta) {
+    private static boolean hasLargeVector(Delta delta) {
         return SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(delta.vv().size())
                 || SyncThreshold.SMALL_ENTRY_DOTS.isExceededBy(delta.countDots());
     }

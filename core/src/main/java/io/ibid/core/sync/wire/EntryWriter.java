@@ -1,19 +1,19 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.value.FieldType;
-import io.ibid.core.value.Path;
-import io.ibid.core.crdt.SlotKey;
-import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 
 /**
  * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was last sent, and a cell
@@ -86,26 +86,27 @@ final class EntryWriter {
     }
 
     /** Writes the same bytes as for the delta of the whole document. */
-void write(ByteWriter out, DocumentKey key, PlainFields plain) {
-ByteWriter name = new ByteWriter(32);
-Dictionary.Document document = dictionaries.document(name, key);
-boolean isFresh = !document.vv().isAtMost(plain.vv()) || !document.reap().isEmpty();
-out.u8(KIND_DELTA | (isFresh ? IS_FRESH : 0)).bytes(name.toByteArray());
-VersionVector changed = beyond(plain.vv(), isFresh ? VersionVector.EMPTY : document.vv());
-dictionaries.vector(out, changed);
-previousDot = greatest(changed);
-out.varint(plain.fields().size() + 1L);
-slotOfOneCell(out, SlotKey.EXIST.rank(), Path.ROOT, plain.exists());
-int start = 0;
-for (PlainFields.Field field : plain.fields()) {
-slotOfOneCell(out, FieldType.REGISTER.rank(), field.path(), field.dot());
-out.bytes(plain.values(), start, field.end() - start);
-start = field.end();
-}
-document.remember(plain.vv(), VersionVector.EMPTY);
-}
+    void write(ByteWriter out, DocumentKey key, PlainFields plain) {
+        ByteWriter name = new ByteWriter(32);
+        Dictionary.Document document = dictionaries.document(name, key);
+        boolean isFresh =
+                !document.vv().isAtMost(plain.vv()) || !document.reap().isEmpty();
+        out.u8(KIND_DELTA | (isFresh ? IS_FRESH : 0)).bytes(name.toByteArray());
+        VersionVector changed = beyond(plain.vv(), isFresh ? VersionVector.EMPTY : document.vv());
+        dictionaries.vector(out, changed);
+        previousDot = greatest(changed);
+        out.varint(plain.fields().size() + 1L);
+        slotOfOneCell(out, SlotKey.EXIST.rank(), Path.ROOT, plain.exists());
+        int start = 0;
+        for (PlainFields.Field field : plain.fields()) {
+            slotOfOneCell(out, FieldType.REGISTER.rank(), field.path(), field.dot());
+            out.bytes(plain.values(), start, field.end() - start);
+            start = field.end();
+        }
+        document.remember(plain.vv(), VersionVector.EMPTY);
+    }
 
-/** Writes only which events the document has, see {@link Delta#digest}. */
+    /** Writes only which events the document has, see {@link Delta#digest}. */
     void writeDigest(ByteWriter out, DocumentKey key, VersionVector vv) {
         ByteWriter name = new ByteWriter(32);
         Dictionary.Document document = dictionaries.document(name, key);
@@ -150,40 +151,44 @@ document.remember(plain.vv(), VersionVector.EMPTY);
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = slots.slot(i);
             SlotKey key = slots.key(i);
-if (slot.size() == 1) {
-int removal = slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
-slotOfOneCell(out, key.rank() | removal, key.path(), slot.dot(0));
-content(out, slot.cell(0), slot.dot(0));
-} else {
-slotOfSeveralCells(out, key, slot);
-}
-}
-}
+            if (slot.size() == 1) {
+                int removal = slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
+                slotOfOneCell(out, key.rank() | removal, key.path(), slot.dot(0));
+                content(out, slot.cell(0), slot.dot(0));
+            } else {
+                slotOfSeveralCells(out, key, slot);
+            }
+        }
+    }
 
-/** Writes all but the content of the cell. */
-private void slotOfOneCell(ByteWriter out, int tag, Path path, Dot dot) {
-boolean isSameDot = dot.equals(previousDot);
-slotHead(out, tag | ONE_CELL | (isSameDot ? SAME_DOT : 0), path);
-if (!isSameDot) { dictionaries.dot(out, dot); }
-previousDot = dot;
-}
+    /** Writes all but the content of the cell. */
+    private void slotOfOneCell(ByteWriter out, int tag, Path path, Dot dot) {
+        boolean isSameDot = dot.equals(previousDot);
+        slotHead(out, tag | ONE_CELL | (isSameDot ? SAME_DOT : 0), path);
+        if (!isSameDot) {
+            dictionaries.dot(out, dot);
+        }
+        previousDot = dot;
+    }
 
-private void slotOfSeveralCells(ByteWriter out, SlotKey key, Slot slot) {
-slotHead(out, key.rank(), key.path());
-out.varint(slot.size());
-for (int i = 0; i < slot.size(); i++) {
-Cell cell = slot.cell(i);
-dictionaries.dot(out, slot.dot(i));
-out.u8(cell instanceof Cell.Tomb ? CELL_TOMB : cell.rank());
-content(out, cell, slot.dot(i));
-previousDot = slot.dot(i);
-}
-}
+    private void slotOfSeveralCells(ByteWriter out, SlotKey key, Slot slot) {
+        slotHead(out, key.rank(), key.path());
+        out.varint(slot.size());
+        for (int i = 0; i < slot.size(); i++) {
+            Cell cell = slot.cell(i);
+            dictionaries.dot(out, slot.dot(i));
+            out.u8(cell instanceof Cell.Tomb ? CELL_TOMB : cell.rank());
+            content(out, cell, slot.dot(i));
+            previousDot = slot.dot(i);
+        }
+    }
 
-private void slotHead(ByteWriter out, int tag, Path path) {
-out.u8(tag);
-if ((tag & RANK_MASK) != 0) { dictionaries.path(out, path); }
-}
+    private void slotHead(ByteWriter out, int tag, Path path) {
+        out.u8(tag);
+        if ((tag & RANK_MASK) != 0) {
+            dictionaries.path(out, path);
+        }
+    }
 
     private void content(ByteWriter out, Cell cell, Dot own) {
         switch (cell) {

@@ -1,9 +1,9 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
@@ -34,13 +34,13 @@ public final class LaneWriter {
     }
 
     /** Like {@link #append(DocumentKey, Delta)} for the delta of the whole document. */
-public int append(DocumentKey key, PlainFields document) {
-entry.clear();
-entries.write(entry, key, document);
-return appendEntry(key);
-}
+    public int append(DocumentKey key, PlainFields document) {
+        entry.clear();
+        entries.write(entry, key, document);
+        return appendEntry(key);
+    }
 
-/**
+    /**
      * Appends the digest of one document's change, for a receiver in lazy mode.
      *
      * @return the bytes appended

@@ -52,7 +52,10 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     @Override
     public void execute(Runnable delivery) {
         // A delivery that an idle thread takes at once waits for no listener, so the watchdog can sleep on.
-if (closed || deliveries.tryTransfer(delivery)) { return; } deliveries.put(delivery);
+        if (closed || deliveries.tryTransfer(delivery)) {
+            return;
+        }
+        deliveries.put(delivery);
         if (sharing.get() < sharingMax) {
             share();
         } else if (!deliveries.hasWaitingConsumer() && !watching.get() && watching.compareAndSet(false, true)) {
