@@ -104,9 +104,7 @@ final class CommitPipeline {
         if (failure != null) {
             phase = new Phase.Failed(failure);
             onFailure.accept(failure);
-            group.addAll(nextGroup);
-            nextGroup.clear();
-            group.forEach(entry -> finish(entry, new Decided.Failed(failure)));
+            failWaiting(group, failure);
             return;
         }
         // The next group goes to the disk before the loop spends time on publishing this one.
@@ -124,6 +122,20 @@ final class CommitPipeline {
             }
             finish(entry, entry.decided);
         }
+    }
+
+    /** Fails the entries whose fsync has not reported back, which releases their snapshots. The loop has ended, so it never will. */
+    void close(Throwable cause) {
+        if (phase instanceof Phase.Fsyncing(List<Entry> group)) {
+            phase = new Phase.Failed(cause);
+            failWaiting(group, cause);
+        }
+    }
+
+    private void failWaiting(List<Entry> group, Throwable cause) {
+        group.addAll(nextGroup);
+        nextGroup.clear();
+        group.forEach(entry -> finish(entry, new Decided.Failed(cause)));
     }
 
     private static void finish(Entry entry, Decided decided) {

@@ -183,10 +183,12 @@ public final class WritePath implements Writer {
         return watch;
     }
 
-    /** Fails the writes that still wait for the lock. The loop has ended. */
+    /** Fails the writes that still wait for the lock or for their fsync. The loop has ended. */
     void close() {
         IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
         lock.close(write -> write.done(new Decided.Failed(closed)));
+        pipeline.close(new IbidException(
+                ErrorCode.STORE_CLOSED, "The database was closed before a write was confirmed; it may or may not be stored"));
     }
 
     /** A write for which no thread waits: when the lock is granted, a worker performs it. */

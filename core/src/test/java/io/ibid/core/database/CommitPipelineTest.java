@@ -34,6 +34,18 @@ class CommitPipelineTest {
         assertThat(answers).containsExactly(new Decided.NothingToDo(7));
     }
 
+    @Test
+    void closing_fails_the_writes_that_wait_for_an_fsync() {
+        pipeline.after(7, true, answers::add);
+        pipeline.after(7, true, answers::add);
+        Throwable closed = new IllegalStateException("closed");
+
+        pipeline.close(closed);
+
+        assertThat(answers).hasSize(2).allMatch(new Decided.Failed(closed)::equals);
+        assertThat(broken).isEmpty();
+    }
+
     /** What it was compared with was written before the sync that failed, and is perhaps on no disk. */
     @Test
     void nothing_is_confirmed_any_more_once_a_sync_has_failed() {
