@@ -188,7 +188,8 @@ public final class WritePath implements Writer {
         IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
         lock.close(write -> write.done(new Decided.Failed(closed)));
         pipeline.close(new IbidException(
-                ErrorCode.STORE_CLOSED, "The database was closed before a write was confirmed; it may or may not be stored"));
+                ErrorCode.STORE_CLOSED,
+                "The database was closed before a write was confirmed; it may or may not be stored"));
     }
 
     /** A write for which no thread waits: when the lock is granted, a worker performs it. */

@@ -17,7 +17,7 @@ export const UNRESERVED = words(`
 `);
 
 export const FUNCTIONS = words(`
-  abs array_contains array_contains_null array_length byte_length ceil char_length character_length clock coalesce concat conflicts contains
+  abs array_contains array_contains_null array_length base64_decode byte_length ceil char_length character_length clock coalesce concat conflicts contains
   date_add date_cast date_diff date_format date_part date_range date_sub date_trunc decode deserialize_json duration_cast duration_format ends_with
   field_types floor ifmissing ifmissingornull ifnull is_boolean is_number is_string ismissing ismissingornull isnull joinstr json_type lower lpad
   ltrim missingif nullif nvl object_concat object_keys object_length object_rename object_set object_size object_unset object_values pos
