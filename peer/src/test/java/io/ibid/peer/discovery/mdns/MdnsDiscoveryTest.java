@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.net.StandardSocketOptions;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import javax.jmdns.impl.DNSIncoming;
 import javax.jmdns.impl.DNSRecord;
 import org.junit.jupiter.api.Test;
@@ -170,17 +172,40 @@ public final class MdnsDiscoveryTest {
         }
     }
 
+    /** The listener is a plain socket, because a second peer would sleep too and could miss the goodbye. */
     @Test
     public void after_sleep_the_service_is_published_afresh() throws Exception {
-        try (Peer observer = new Peer();
+        try (DatagramSocket listener = sender(GROUP.getPort());
                 Peer sleeper = new Peer()) {
+            listener.joinGroup(GROUP, NetworkInterface.getByInetAddress(ADDRESSES.getFirst()));
+            listener.setSoTimeout(30_000);
             String before = sleeper.awaitName();
-            await(() -> observer.heard.containsKey(before));
+
             try (Tuning.Scope scope =
                     Tuning.production().with(SLEEP_GAP_MS, 500).install()) {
-                await(() -> sleeper.names.size() > 1);
+                String withdrawn = awaitRecord(listener, sleeper, ttl -> ttl == 0);
+                String announced = awaitRecord(listener, sleeper, ttl -> ttl > 0);
+
+                assertThat(announced).isNotIn(before, withdrawn);
             }
-            await(() -> observer.heard.containsKey(sleeper.names.getLast()) && !observer.heard.containsKey(before));
+        }
+    }
+
+    /** Returns the name in the next response of the peer with such a TTL. Other tests send on loopback too, malformed packets included. */
+    private static String awaitRecord(DatagramSocket listener, Peer peer, IntPredicate ttl) throws IOException {
+        while (true) {
+            DatagramPacket packet = new DatagramPacket(new byte[9_000], 9_000);
+            listener.receive(packet);
+            String text = new String(packet.getData(), 0, packet.getLength(), StandardCharsets.ISO_8859_1);
+            for (String name : peer.names) {
+                if (text.contains(name)) {
+                    DNSIncoming message = new DNSIncoming(packet);
+                    if (message.isResponse()
+                            && message.getAnswers().stream().allMatch(record -> ttl.test(record.getTTL()))) {
+                        return name;
+                    }
+                }
+            }
         }
     }
 
