@@ -15,6 +15,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,8 +81,10 @@ class ConsoleDeviceTest {
         browser.find(".device-degradations");
         browser.find(".device-findings");
 
-        assertThat(browser.find("h1").getText()).isEqualTo(NAME);
-        assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'", HOSTILE, "free");
+        // The name and the disk come from the device's report, which follows its connection.
+        browser.await("the device's name", () -> browser.find("h1").getText().equals(NAME));
+        List.of("SELECT * FROM `orders`", "_id.shop == 'north'", HOSTILE, "free")
+                .forEach(browser::awaitText);
         assertThat(browser.find(".device-degradations").getText()).contains("notes", "<script>alert(2)", "may not");
         browser.assertAccessible();
         browser.screenshot("device");
