@@ -424,7 +424,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
         switch (verdict) {
             case Keepalive.HandshakeTimeout(String cause) -> {
-                failing(new ConnectionFailure(remote == null ? Kind.NO_RESPONSE : Kind.OTHER, cause));
+                failing(new ConnectionFailure(kindOfHandshakeTimeout(), cause));
                 fail(FaultCode.BUSY, cause);
             }
             case Keepalive.Dead(String cause) -> {
@@ -527,6 +527,14 @@ public final class Session implements Link.Handler, SessionContext {
             receiver().close();
         }
         sideChannels.close();
+    }
+
+    /** Plain TCP stays on one machine, so a port that accepts it and sends no HELLO is not blocked: it belongs to another program. */
+    private Kind kindOfHandshakeTimeout() {
+        if (remote != null) {
+            return Kind.OTHER;
+        }
+        return link.isDialler() && link.transport().equals("tcp") ? Kind.NOT_A_PEER : Kind.NO_RESPONSE;
     }
 
     // ---- state
