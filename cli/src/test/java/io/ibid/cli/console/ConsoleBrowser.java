@@ -59,6 +59,8 @@ final class ConsoleBrowser implements AutoCloseable {
             """;
 
     private static final String RUN_AXE = """
+            // Colours in the middle of a fade are not what a person reads.
+            document.getAnimations().filter(({ effect }) => effect.getComputedTiming().endTime < Infinity).forEach((each) => each.finish());
             const { violations } = await axe.run({ preload: false, resultTypes: ['violations'], ...arguments[0] });
             return violations.filter(({ impact }) => impact === 'serious' || impact === 'critical')
                 .flatMap(({ id, nodes }) => nodes.map((node) => `${id} at ${node.target}: ${node.failureSummary}`));
