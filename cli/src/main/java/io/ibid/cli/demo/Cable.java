@@ -91,7 +91,7 @@ public final class Cable implements AutoCloseable {
         return cut;
     }
 
-    /** Whether a connection runs through the cable now. After {@link #mend}, that takes until the dialer retries. */
+    /** Whether a connection runs through the cable now. After {@link #reconnect}, that takes until the dialer retries. */
     boolean isConnected() {
         return !cut && !sockets.isEmpty();
     }
@@ -101,13 +101,13 @@ public final class Cable implements AutoCloseable {
         return links.get();
     }
 
-    /** Breaks the link; who dials it is turned away until {@link #mend}. */
+    /** Breaks the link, and rejects new connections until {@link #reconnect}. */
     public void cut() {
         cut = true;
         sockets.forEach(Cable::close);
     }
 
-    public void mend() {
+    public void reconnect() {
         cut = false;
     }
 

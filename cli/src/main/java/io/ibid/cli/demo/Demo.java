@@ -112,7 +112,7 @@ public final class Demo {
                 out.printf("  %-7s %s%n", edit.member(), edit.statement().replace(":id", "'" + conflict.id() + "'"));
             }
         }
-        network.mend();
+        network.reconnect();
         out.println();
         out.println("Links are back. Waiting for all peers to converge …");
         out.flush();

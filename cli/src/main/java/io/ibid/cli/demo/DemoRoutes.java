@@ -56,7 +56,7 @@ final class DemoRoutes {
         if (cut.equals(Value.TRUE)) {
             link.cable().cut();
         } else {
-            link.cable().mend();
+            link.cable().reconnect();
         }
         exchange.sendJson(200, describe(link));
     }

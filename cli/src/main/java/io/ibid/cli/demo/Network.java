@@ -134,8 +134,8 @@ final class Network implements AutoCloseable {
         cables().forEach(Cable::cut);
     }
 
-    void mend() {
-        cables().forEach(Cable::mend);
+    void reconnect() {
+        cables().forEach(Cable::reconnect);
     }
 
     /** Fails, naming it, when a member's process has ended. */

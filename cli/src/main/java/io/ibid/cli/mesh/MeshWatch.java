@@ -51,7 +51,7 @@ public final class MeshWatch {
         this.first = source.get();
     }
 
-    /** Uses the whole screen if there is one, until the user stops it. Otherwise prints each state that differs from the one before, for ever. */
+    /** Uses the whole screen if there is one, until the user stops it. Otherwise prints the state whenever it changes, and never returns. */
     public void run(String title, boolean isJson, PrintWriter out, PrintWriter err) {
         if (!isJson && Console.isInteractive() && drawsOnTerminal(title)) {
             return;

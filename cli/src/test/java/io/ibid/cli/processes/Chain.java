@@ -48,7 +48,7 @@ final class Chain implements AutoCloseable {
             for (Role role : Role.values()) {
                 start(role);
             }
-            cables().forEach(SlowCable::mend);
+            cables().forEach(SlowCable::reconnect);
         } catch (Throwable e) {
             close();
             throw e;

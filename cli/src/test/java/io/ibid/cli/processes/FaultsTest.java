@@ -45,7 +45,7 @@ class FaultsTest {
                 Thread.sleep(random.nextInt(100, 400));
                 cable.cut();
                 Thread.sleep(random.nextInt(1, 200));
-                cable.mend();
+                cable.reconnect();
             }
             chain.cables().forEach(cable -> cable.delay(0));
         });

@@ -128,7 +128,7 @@ class KillTest {
                 .isEmpty();
         chain.cables().forEach(cable -> cable.delay(0));
         chain.cables().forEach(SlowCable::release);
-        chain.cables().forEach(SlowCable::mend);
+        chain.cables().forEach(SlowCable::reconnect);
         Contents agreed = chain.awaitAgreement(collection, 30_000);
         assertThat(losses(agreed, writers)).as("what all lost, " + name).isEmpty();
         totals.add(writers, strike, agreed);

@@ -128,7 +128,7 @@ class LargeChangeTest {
             pair.cable().cut();
             server.require(UPDATE);
             assertThat(peer.require("SELECT _id FROM c LIMIT 1").items()).isEmpty();
-            pair.cable().mend();
+            pair.cable().reconnect();
             pair.await(peer, "SELECT _id FROM c LIMIT 1");
             assertThat(peer.require("SELECT count(*) AS n FROM c WHERE n = 1")
                             .items()

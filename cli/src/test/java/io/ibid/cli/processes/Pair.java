@@ -29,7 +29,7 @@ final class Pair implements AutoCloseable {
                 "--api-key",
                 Child.API_KEY);
         cable.leadTo(server.peerAddress());
-        cable.mend();
+        cable.reconnect();
         try {
             this.peer = Child.start(
                     "peer",

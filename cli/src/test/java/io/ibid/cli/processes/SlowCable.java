@@ -20,7 +20,7 @@ final class SlowCable implements AutoCloseable {
     private volatile boolean held;
     private volatile boolean cut;
 
-    /** Leads nowhere, and turns diallers away, until it {@link #leadTo leads} somewhere and is {@link #mend mended}. */
+    /** Leads nowhere, and turns diallers away, until it {@link #leadTo leads} somewhere and is {@link #reconnect reconnected}. */
     SlowCable(String name) {
         cable = new Cable(name, "127.0.0.1:1", this::forward);
         cut();
@@ -69,9 +69,9 @@ final class SlowCable implements AutoCloseable {
         cable.cut();
     }
 
-    void mend() {
+    void reconnect() {
         cut = false;
-        cable.mend();
+        cable.reconnect();
     }
 
     @Override

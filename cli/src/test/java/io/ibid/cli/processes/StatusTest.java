@@ -74,7 +74,7 @@ class StatusTest {
             assertThat(Team.number(behind.getFirst(), "lag.documents")).isEqualTo(2);
             assertThat(Team.number(behind.getFirst(), "lag.bytes")).isBetween(60L, 1_000L);
             assertThat(synced(peer.http().require(INFO).items())).isEqualTo(last);
-            cable.mend();
+            cable.reconnect();
             team.await(peer, INFO, rows -> synced(rows) >= waiting);
             team.await(peer, PEERS, rows -> Team.number(rows.getFirst(), "lag.documents") == 0);
 

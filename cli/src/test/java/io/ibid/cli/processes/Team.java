@@ -52,7 +52,7 @@ final class Team implements AutoCloseable {
         SlowCable cable = new SlowCable("to-" + member.name());
         cables.add(cable);
         cable.leadTo(member.peerAddress());
-        cable.mend();
+        cable.reconnect();
         return cable;
     }
 

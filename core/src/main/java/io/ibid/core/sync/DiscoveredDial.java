@@ -43,7 +43,7 @@ final class DiscoveredDial {
     /** The address that answered first. */
     private @Nullable String winner;
 
-    /** The most telling failure so far: that of an address where somebody answered, or else the first of one that resolved. */
+    /** The failure to report. A rejection outranks an unreachable address, which outranks an unknown host. */
     private @Nullable ConnectionFailure failure;
 
     /** Whether this peer has closed the link, because the chooser no longer wanted it. */

@@ -52,7 +52,7 @@ function NoteForm({ peer, suggestion, isSaved, reload }) {
 function Outcome({ demo }) {
   const { siblings } = demo.peers[0].note;
   return html`
-    <${Notice} tone="success">All ${demo.peers.length} agree. The later edit wins on every peer, and the other one is kept until somebody chooses.<//>
+    <${Notice} tone="success">All ${demo.peers.length} agree. The later edit wins on every peer, and the other one is kept until you choose one.<//>
     <ul class="guide-values">
       ${siblings.map(
         ({ value, time }, index) => html`
