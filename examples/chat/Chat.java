@@ -67,11 +67,11 @@ public final class Chat {
     private void run(Ditto ditto, String name) throws Exception {
         // Who wants all messages also relays all messages.
         ditto.sync.registerSubscription("SELECT * FROM messages");
+        ditto.sync.start();
         ditto.store.registerObserver("SELECT * FROM messages ORDER BY at, _id", this::print);
         ditto.store.registerObserver(
                 "SELECT * FROM system:data_sync_info WHERE documents.sync_session_status = 'Connected'",
                 this::countNeighbours);
-        ditto.sync.start();
         System.out.println("You are " + name + ". Write a line and press Enter; the end of the input ends the chat.");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -57,6 +57,7 @@ public final class Serial {
     private static void run(Ditto ditto) throws IOException {
         Set<Object> printed = new HashSet<>();
         ditto.sync.registerSubscription("SELECT * FROM entries");
+        ditto.sync.start();
         ditto.store.registerObserver("SELECT * FROM entries ORDER BY at", (DittoQueryResult result) -> {
             for (var item : result.getItems()) {
                 Map<String, Object> entry = item.getValue();
@@ -65,7 +66,6 @@ public final class Serial {
                 }
             }
         });
-        ditto.sync.start();
         System.out.println("Write a line and press Enter; the end of the input ends the program.");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -83,8 +83,9 @@ public final class Tasks {
     private void run() throws Exception {
         reader.printAbove(HELP);
         ditto.sync.registerSubscription("SELECT * FROM tasks");
-        ditto.store.registerObserver("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id", this::show);
+        // Sync starts first, so that its warnings appear above the list and the prompt.
         ditto.sync.start();
+        ditto.store.registerObserver("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id", this::show);
         while (true) {
             try {
                 String line = reader.readLine("> ").strip();

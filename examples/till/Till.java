@@ -65,8 +65,8 @@ public final class Till {
     }
 
     private void run() throws Exception {
-        ditto.store.registerObserver("SELECT * FROM orders WHERE status != 'served' ORDER BY day, number", this::show);
         ditto.sync.start();
+        ditto.store.registerObserver("SELECT * FROM orders WHERE status != 'served' ORDER BY day, number", this::show);
         System.out.println(isKitchen ? "cooked N · close" : "order DISH · serve N PRICE · drawer · close");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
