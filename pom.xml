@@ -25,6 +25,7 @@
     <module>peer</module>
     <module>simulation</module>
     <module>server</module>
+    <module>cluster</module>
     <module>bench</module>
     <module>cli</module>
   </modules>
@@ -62,6 +63,7 @@
     <jmdns>3.6.5</jmdns>
     <jspecify>1.0.0</jspecify>
     <junit>6.1.3</junit>
+    <kafka>4.4.0</kafka>
     <logback>1.5.21</logback>
     <lz4>1.10.1</lz4>
     <nullaway>0.14.3</nullaway>
@@ -104,12 +106,14 @@
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4}</version></dependency>
       <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><version>${jmdns}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>

@@ -14,6 +14,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
