@@ -24,6 +24,7 @@ public final class ServerOptions {
     private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
     private List<Route> extraRoutes = List.of();
+    private @Nullable String clusterAddress;
     private InstantSource clock = InstantSource.system();
 
     /** @param port 0 for any free one */
@@ -134,6 +135,16 @@ public final class ServerOptions {
 
     public ServerOptions extraRoutes(List<Route> routes) {
         extraRoutes = List.copyOf(routes);
+        return this;
+    }
+
+    /** {@code HOST:PORT} on which the other servers of a cluster reach this one; null: a free port on {@link #host}. */
+    public @Nullable String clusterAddress() {
+        return clusterAddress;
+    }
+
+    public ServerOptions clusterAddress(@Nullable String address) {
+        clusterAddress = address;
         return this;
     }
 

@@ -1,0 +1,74 @@
+package io.ibid.server.cluster;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.server.auth.ApiKey;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server needs from the cluster that it belongs to. Thread-safe.
+ *
+ * <p>The server polls {@link #databaseIds}, {@link #leaderOf} and {@link #operatorKey}, also for each request, so they must not block.
+ * A method that blocks has a time limit. It then throws an {@link IbidException}: {@code cluster/unavailable} if it has certainly changed
+ * nothing, and {@code cluster/outcome-unknown} otherwise.
+ */
+public interface Cluster {
+    /**
+     * The options of the main database. Its folder on this server holds the cluster's CA before the server starts, and keeps this
+     * server's audit log in {@code ditto_logs}.
+     */
+    DatabaseOptions mainOptions();
+
+    /** 32 bytes that all servers derive alike from the cluster key, and that differ for each purpose. */
+    byte[] secret(String purpose);
+
+    /** Starts to lead and follow databases. The server calls it once, when its ports are open. It need not wait for a leader. */
+    void join(Member member);
+
+    /**
+     * Hands this server's databases over to the other servers, and returns once each is {@linkplain Member#release released}. The server
+     * calls it when it drains or closes, also after a failed start. Idempotent.
+     */
+    void leave();
+
+    /** The ids of all databases, the main one included, as they were spelled at their creation. */
+    Collection<String> databaseIds();
+
+    /** Blocks until {@link #databaseIds} reflects every creation and drop that finished before this call, on any server. */
+    void refresh();
+
+    /**
+     * The {@link Member#address} of the server that has last claimed a database, which may be this one. Null if there is none, or if this
+     * server knows that it cannot be served now.
+     */
+    @Nullable
+    String leaderOf(String databaseId);
+
+    /** The {@link Member#address} of each server that is in the cluster now. May block. */
+    Collection<String> members();
+
+    /**
+     * Creates a database. The server has validated the id, and waits for a leader afterwards.
+     *
+     * @return false if a database has this id, ignoring case
+     */
+    boolean create(String databaseId);
+
+    /**
+     * Drops a database other than the main one. When this returns, {@link #databaseIds} no longer lists it.
+     *
+     * @return false if there is no such database
+     */
+    boolean drop(String databaseId);
+
+    /** The operator key of all servers; null until one is set. */
+    @Nullable
+    ApiKey operatorKey();
+
+    /** Sets the operator key unless the cluster has one, and returns whether it did. Either way, {@link #operatorKey} is then set. */
+    boolean proposeOperatorKey(ApiKey generated);
+
+    /** Sets the operator key on all servers. A server that is started with another {@code --api-key} rotates the key this way. */
+    void replaceOperatorKey(ApiKey given);
+}

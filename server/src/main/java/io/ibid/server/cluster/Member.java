@@ -1,0 +1,24 @@
+package io.ibid.server.cluster;
+
+import io.ibid.peer.runtime.OpenDatabase;
+
+/** This server, as its {@link Cluster} sees it. Thread-safe; the calls for one database must not overlap. */
+public interface Member {
+    /** {@code HOST:PORT} of the port on which the other servers reach this one. */
+    String address();
+
+    /** The URL of the port for clients. */
+    String url();
+
+    /**
+     * Starts to serve a database that this server now leads: opens the state of each feature, which may write, and starts sync. The
+     * caller owns the database, and keeps it open until {@link #release} has returned. If this throws, nothing needs to be released.
+     */
+    void serve(OpenDatabase database, Barrier barrier);
+
+    /**
+     * Stops serving a database, because this server resigns, was deposed, or the database was dropped. New requests wait for the next
+     * leader, running statements get a moment to finish, and then the sessions of devices end. Does nothing for a database that is not served.
+     */
+    void release(String databaseId);
+}
