@@ -39,6 +39,7 @@
 
     <archunit>1.5.0</archunit>
     <assertj>3.27.7</assertj>
+    <aws-client>0.1.24</aws-client>
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
     <mock-oauth2>6.0.2</mock-oauth2>
@@ -114,6 +115,7 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4}</version></dependency>
       <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><version>${jmdns}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka}</version></dependency>
+      <dependency><groupId>com.github.davidmoten</groupId><artifactId>aws-lightweight-client-java</artifactId><version>${aws-client}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId><version>${helidon}</version></dependency>
       <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver-websocket</artifactId><version>${helidon}</version></dependency>

@@ -1,0 +1,113 @@
+package io.ibid.cluster.objects.store;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One file for each object, in a folder that all servers share. It needs an atomic rename, and no locks. The temporary file that a crash
+ * leaves behind is listed like an object, so it is deleted with its neighbours.
+ */
+public final class FolderStore implements ObjectStore {
+    private final Path root;
+
+    /** @param root created at the first write */
+    public FolderStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String key, byte[] content) {
+        Path file = root.resolve(key);
+        Path folder = file.resolve("..").normalize();
+        Path partial = root.resolve(key + "."
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + ".partial");
+        try {
+            try {
+                write(folder, partial, content);
+            } catch (IOException first) {
+                // A deletion may have removed the folder while it was still empty.
+                write(folder, partial, content);
+            }
+            DurableFile.move(partial, file);
+        } catch (IOException e) {
+            boolean unused = partial.toFile().delete();
+            throw failure("write", key, e);
+        }
+    }
+
+    private static void write(Path folder, Path file, byte[] content) throws IOException {
+        DurableDirectory.create(folder);
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            out.write(content);
+            out.getFD().sync();
+        }
+    }
+
+    @Override
+    public byte @Nullable [] get(String key) {
+        try {
+            return Files.readAllBytes(root.resolve(key));
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            throw failure("read", key, e);
+        }
+    }
+
+    @Override
+    public void list(String prefix, Consumer<String> visitor) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(prefix))) {
+            for (Path entry : entries) {
+                String key = prefix + entry.getFileName();
+                if (Files.isDirectory(entry)) {
+                    list(key + "/", visitor);
+                } else if (Files.exists(entry)) {
+                    visitor.accept(key);
+                }
+            }
+        } catch (NoSuchFileException empty) {
+            // A folder exists only while it holds objects.
+        } catch (IOException | DirectoryIteratorException e) {
+            throw failure("list", prefix, e);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        try {
+            for (Path path = root.resolve(key); path != null && !path.equals(root); path = path.getParent()) {
+                Files.deleteIfExists(path);
+            }
+        } catch (DirectoryNotEmptyException inUse) {
+            // This folder and those above it hold other objects.
+        } catch (IOException e) {
+            throw failure("delete", key, e);
+        }
+    }
+
+    @Override
+    public String location() {
+        return root.toString();
+    }
+
+    private IbidException failure(String operation, String key, Exception cause) {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                "cannot " + operation + " " + key + " in the object store " + root + ": " + cause,
+                cause);
+    }
+}

@@ -1,0 +1,179 @@
+package io.ibid.cluster.objects.store;
+
+import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Files of any size in an object store, encrypted and authenticated with the cluster key. A name is written only once. Thread-safe.
+ *
+ * <p>A file consists of the objects {@code NAME/0}, {@code NAME/1} and so on, and its last part {@code NAME/end}. A file without that part
+ * is unfinished. Each part is sealed with the file's name and its own number, so a part that is damaged, missing or from elsewhere is detected.
+ */
+public final class SealedFiles {
+    private static final String LAST_PART = "end";
+
+    private final ObjectStore store;
+    private final ClusterKey key;
+
+    public SealedFiles(ObjectStore store, ClusterKey key) {
+        this.store = store;
+        this.key = key;
+    }
+
+    /** Begins a file, which exists once {@link Output#finish} has returned. */
+    public Output create(String name) {
+        return new Output(name);
+    }
+
+    /** The stream's reads throw {@code store/corrupt} for a file that is damaged, unfinished or missing. They return only authentic bytes. */
+    public InputStream open(String name) {
+        return new Input(name);
+    }
+
+    /** The finished files below a prefix. */
+    public List<String> list(String prefix) {
+        List<String> names = new ArrayList<>();
+        forEachPart(prefix, (name, part) -> {
+            if (part.equals(LAST_PART)) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    /** Deletes the files below a prefix whose names meet a condition, finished or not. */
+    public void deleteIf(String prefix, Predicate<String> condition) {
+        forEachPart(prefix, (name, part) -> {
+            if (condition.test(name)) {
+                store.delete(name + "/" + part);
+            }
+        });
+    }
+
+    private void forEachPart(String prefix, BiConsumer<String, String> visitor) {
+        store.list(prefix, object -> {
+            int slash = object.lastIndexOf('/');
+            visitor.accept(object.substring(0, slash), object.substring(slash + 1));
+        });
+    }
+
+    private static String objectKey(String name, long number, boolean isLast) {
+        return name + "/" + (isLast ? LAST_PART : Long.toString(number));
+    }
+
+    private static String purpose(String name, long number, boolean isLast) {
+        return "object " + objectKey(name, number, isLast) + " part " + number;
+    }
+
+    /** A file that is being written. Closing it does not finish it. One thread. */
+    public final class Output extends OutputStream {
+        private final String name;
+        private final ByteArrayOutputStream part = new ByteArrayOutputStream();
+        private long parts;
+        private long length;
+
+        private Output(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void write(int b) {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int count) {
+            for (int done = 0; done < count; ) {
+                if (OBJECT_PART_BYTES.isReachedBy(part.size())) {
+                    putPart(false);
+                }
+                int taken = Math.min(count - done, OBJECT_PART_BYTES.intValue() - part.size());
+                part.write(bytes, offset + done, taken);
+                done += taken;
+            }
+            length += count;
+        }
+
+        /** Returns the file's length. */
+        public long finish() {
+            putPart(true);
+            return length;
+        }
+
+        private void putPart(boolean isLast) {
+            requireNotInterrupted(name);
+            store.put(objectKey(name, parts, isLast), key.seal(purpose(name, parts, isLast), part.toByteArray()));
+            part.reset();
+            parts++;
+        }
+    }
+
+    private final class Input extends InputStream {
+        private final String name;
+        private ByteArrayInputStream part = new ByteArrayInputStream(new byte[0]);
+        private long parts;
+        private boolean isInLastPart;
+
+        Input(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public int read() {
+            return current().read();
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int count) {
+            return count == 0 ? 0 : current().read(into, offset, count);
+        }
+
+        private ByteArrayInputStream current() {
+            while (part.available() == 0 && !isInLastPart) {
+                readPart();
+            }
+            return part;
+        }
+
+        private void readPart() {
+            requireNotInterrupted(name);
+            byte[] sealed = store.get(objectKey(name, parts, false));
+            boolean isLast = sealed == null;
+            if (sealed == null) {
+                sealed = store.get(objectKey(name, parts, true));
+            }
+            if (sealed == null) {
+                throw damaged();
+            }
+            part = new ByteArrayInputStream(
+                    key.open(purpose(name, parts, isLast), sealed).orElseThrow(this::damaged));
+            isInLastPart = isLast;
+            parts++;
+        }
+
+        private IbidException damaged() {
+            return new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "part " + parts + " of " + name + " in the object store " + store.location()
+                            + " is damaged or missing");
+        }
+    }
+
+    /** A folder's streams ignore interrupts, and a server that stops must not wait for a whole file. */
+    private static void requireNotInterrupted(String name) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "the transfer of " + name + " was interrupted");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of a cluster's object store, which holds checkpoints and attachments. */
+public enum ObjectThreshold implements Threshold {
+    /** A checkpoint or an attachment is stored in parts of this size. Each is encrypted in memory, and sent with one request. */
+    OBJECT_PART_BYTES(Range.tunable(4 << 20, 16 << 10, 128 << 10)),
+
+    /** The keys that one request lists from S3. */
+    S3_LIST_KEYS(Range.tunable(1_000, 1, 5)),
+    /** A request to S3 fails after this time, with its body and its response. */
+    S3_REQUEST_MS(Range.limit(30_000)),
+
+    /** A server downloads this many missing attachments before it takes a new snapshot to find more. */
+    MIRROR_BATCH_FILES(Range.tunable(10_000, 1, 3)),
+
+    /** A leader remembers this many attachments that it has deleted. A later leader collects the objects of any others. */
+    RELEASED_ATTACHMENTS(Range.limit(10_000));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
+    private final Range range;
+
+    ObjectThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}
