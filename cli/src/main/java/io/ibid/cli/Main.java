@@ -48,6 +48,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             RestoreCommand.class,
             CheckCommand.class,
             KeygenCommand.class,
+            KafkaCommand.class,
             CompletionCommand.class
         })
 public final class Main implements Runnable {

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A directory with everything below it. */
-final class FileTree {
+public final class FileTree {
     private FileTree() {}
 
     /** Deletes the tree, if there is one. */
-    static void delete(Path root) {
+    public static void delete(Path root) {
         if (!Files.exists(root)) {
             return;
         }
