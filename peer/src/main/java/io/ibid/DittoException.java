@@ -37,7 +37,7 @@ public abstract sealed class DittoException extends DittoError {
 
     static DittoException of(String code, String message, @Nullable Throwable cause) {
         return switch (code.substring(0, code.indexOf('/'))) {
-            case "query", "store" -> new StoreException(code, message, cause);
+            case "query", "store", "cluster" -> new StoreException(code, message, cause);
             case "transport", "sync" -> new TransportException(code, message, cause);
             case "validation" -> new ValidationException(code, message, cause);
             case "activation" -> new ActivationException(code, message, cause);

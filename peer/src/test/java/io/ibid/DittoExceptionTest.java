@@ -53,6 +53,8 @@ class DittoExceptionTest {
                         "query/permission-denied query-execution",
                         "store/backend backend-error",
                         "store/closed closed",
+                        "cluster/unavailable backend-error",
+                        "cluster/outcome-unknown backend-error",
                         "store/crdt crdt-error",
                         "store/corrupt backend-error",
                         "store/format failed-to-initialize-ditto-directory",

@@ -24,6 +24,7 @@ import io.ibid.peer.runtime.backup.BackupSources;
 import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
 import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
@@ -396,6 +397,30 @@ public final class OpenDatabase implements AutoCloseable {
     /** Whether the database rejects all writes until it is opened again, because its storage has failed. */
     public boolean isReadOnly() {
         return database.writer().isReadOnly();
+    }
+
+    /**
+     * On the leader of a replicated database, see {@link Leadership#barrier}. Otherwise returns at once.
+     *
+     * @throws IbidException {@code cluster/unavailable}
+     */
+    public void barrier() {
+        Leadership leadership = options.leadership();
+        if (leadership != null) {
+            leadership.barrier();
+        }
+    }
+
+    /**
+     * On the leader of a replicated database, see {@link Leadership#checkAvailable}. Otherwise does nothing.
+     *
+     * @throws IbidException {@code cluster/unavailable}
+     */
+    public void checkAvailable() {
+        Leadership leadership = options.leadership();
+        if (leadership != null) {
+            leadership.checkAvailable();
+        }
     }
 
     public boolean isClosed() {

@@ -26,6 +26,22 @@ public interface Residence {
         public void settled(String mark) {}
     };
 
+    /** The place of all replicas of a database, which share one store id. A replica's folder that is opened alone counts as a copy. */
+    Residence CLUSTER = new Residence() {
+        @Override
+        public boolean isAt(String mark) {
+            return true;
+        }
+
+        @Override
+        public String mark() {
+            return "cluster";
+        }
+
+        @Override
+        public void settled(String mark) {}
+    };
+
     /** Whether this is the place where the mark was made; also true when that cannot be told. */
     boolean isAt(String mark);
 

@@ -48,23 +48,54 @@ public final class DatabaseDirectory implements AutoCloseable {
             if (inMemory) {
                 releases.push(() -> FileTree.delete(path));
             }
-            DirectoryLock lock = DirectoryLock.acquire(path);
-            releases.push(lock::close);
-            DatabaseDeletion.completeIfBegun(path);
-            FormatMarker.check(path, options.databaseId());
+            Leadership leadership = options.leadership();
+            if (leadership == null) {
+                releases.push(lock(path, options.databaseId())::close);
+            }
             this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
             FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
-            this.identity = new StoreIdentity(
-                    options.databaseId(), deviceKey.publicPoint(), inMemory ? Residence.UNKNOWN : residence);
-            this.durable = inMemory ? new MemoryStorage() : store(options, residence);
+            Residence place;
+            if (leadership != null) {
+                place = Residence.CLUSTER;
+                this.durable = Store.cached(leadership.storage(), memory);
+            } else {
+                place = inMemory ? Residence.UNKNOWN : residence;
+                this.durable = inMemory ? new MemoryStorage() : store(options, residence);
+            }
+            this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
             releases.push(durable::close);
             this.scratch = new ScratchStorage(path.resolve("ditto_replication"));
             releases.push(scratch::close);
-            this.blobs = new FileBlobs(path.resolve("ditto_attachments"));
+            Blobs local = new FileBlobs(path.resolve("ditto_attachments"));
+            this.blobs = leadership == null ? local : leadership.blobs(local);
         } catch (Throwable e) {
             close();
             throw e;
         }
+    }
+
+    /**
+     * Locks a database's directory for a caller that opens the store itself, as a replica does. Creates the directory if it is absent.
+     *
+     * @throws IbidException as opening the database does
+     */
+    public static Lock lock(Path path, String databaseId) {
+        requireUsable(path);
+        DirectoryLock lock = DirectoryLock.acquire(path);
+        try {
+            DatabaseDeletion.completeIfBegun(path);
+            FormatMarker.check(path, databaseId);
+            return lock::close;
+        } catch (Throwable e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /** The lock of a directory, held until it is closed. */
+    public interface Lock extends AutoCloseable {
+        @Override
+        void close();
     }
 
     private Storage store(DatabaseOptions options, FolderResidence residence) {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this machine only
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
  * @param parameters system parameters by name, which win over the environment
+ * @param leadership on the leader of a replicated database, what it writes through; else null
  */
 public record DatabaseOptions(
         @Nullable Path directory,
@@ -41,7 +42,8 @@ public record DatabaseOptions(
         int workers,
         @Nullable SharedKey sharedKey,
         Map<String, String> environment,
-        Value.Struct parameters) {
+        Value.Struct parameters,
+        @Nullable Leadership leadership) {
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Pattern UUID = Pattern.compile("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}");
@@ -57,6 +59,19 @@ public record DatabaseOptions(
         if (UUID.matcher(databaseId).matches()) {
             databaseId = databaseId.toLowerCase(Locale.ROOT);
         }
+    }
+
+    /** A database that is not replicated. */
+    public DatabaseOptions(
+            @Nullable Path directory,
+            String databaseId,
+            Profile profile,
+            boolean server,
+            int workers,
+            @Nullable SharedKey sharedKey,
+            Map<String, String> environment,
+            Value.Struct parameters) {
+        this(directory, databaseId, profile, server, workers, sharedKey, environment, parameters, null);
     }
 
     /** Without a shared key and without configured parameters. */
@@ -82,17 +97,26 @@ public record DatabaseOptions(
 
     /** The same with other variables than those of the process. */
     public DatabaseOptions under(Map<String, String> variables) {
-        return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, variables, parameters);
+        return new DatabaseOptions(
+                directory, databaseId, profile, server, workers, sharedKey, variables, parameters, leadership);
     }
 
     /** The same for a group of peers that know each other by a key. */
     public DatabaseOptions sharing(@Nullable SharedKey key) {
-        return new DatabaseOptions(directory, databaseId, profile, server, workers, key, environment, parameters);
+        return new DatabaseOptions(
+                directory, databaseId, profile, server, workers, key, environment, parameters, leadership);
     }
 
     /** The same with these system parameters. */
     public DatabaseOptions withParameters(Value.Struct values) {
-        return new DatabaseOptions(directory, databaseId, profile, server, workers, sharedKey, environment, values);
+        return new DatabaseOptions(
+                directory, databaseId, profile, server, workers, sharedKey, environment, values, leadership);
+    }
+
+    /** The same for one term as the leader of a replicated database. */
+    public DatabaseOptions leading(Leadership term) {
+        return new DatabaseOptions(
+                directory, databaseId, profile, server, workers, sharedKey, environment, parameters, term);
     }
 
     /**

@@ -1,0 +1,59 @@
+package io.ibid.cluster.replica;
+
+import io.ibid.core.error.IbidException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's access to the log of one database. {@link #append}, {@link #appendFailure} and {@link #wake} are thread-safe; the other
+ * methods belong to one reading thread. Those throw {@link IbidException} with {@code cluster/unavailable} when a later attempt may succeed.
+ */
+public interface ReplicationLog extends AutoCloseable {
+
+    /** @param bytes null if the record was not written by a holder of the cluster key */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Entry(long offset, byte @Nullable [] bytes) {}
+
+    /** The log holds the offsets from {@code start} to just before {@code end}. */
+    record Bounds(long start, long end) {}
+
+    /** The log does not hold the offset that is to be read next: it was trimmed, or it has lost records. */
+    final class OutOfRangeException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public OutOfRangeException(String message) {
+            super(message);
+        }
+    }
+
+    String name();
+
+    /** Sends a record without blocking. It may arrive never, late or twice; only reading the log tells. */
+    void append(byte[] record);
+
+    /** Why the latest append that ended has failed; null if it succeeded. */
+    @Nullable
+    String appendFailure();
+
+    /** Asks the log for its bounds. */
+    Bounds bounds();
+
+    /** The end of the log as the latest read has seen it, without blocking; 0 if it is unknown. */
+    long knownEnd();
+
+    void seek(long offset);
+
+    /**
+     * The next records, or none after the timeout.
+     *
+     * @throws OutOfRangeException see there
+     */
+    List<Entry> poll(Duration timeout);
+
+    /** Makes the current or next {@link #poll} return early. */
+    void wake();
+
+    @Override
+    void close();
+}
