@@ -19,13 +19,21 @@ public interface Leadership {
     /** Where the contents of attachments are kept, given the folder's own files. */
     Blobs blobs(Blobs local);
 
+    /** The number of the next entry that this leader sends to the log. Does not block. */
+    long mark();
+
     /**
-     * Returns once the log has confirmed this term, and every batch written so far, with a record that was sent after this call began. No
-     * other server had then acknowledged a write that this one lacks. Concurrent calls share a record.
+     * Returns once the log has confirmed an entry from the mark on, and with it every batch that was written before the mark was taken. At
+     * that time, no other server had acknowledged a write that this one lacks. If no such entry is in flight, all callers share an empty one.
      *
-     * @throws IbidException {@code cluster/unavailable} if the term has ended, or the log does not respond
+     * @throws IbidException {@code cluster/unavailable} if the term ends first, or the log does not respond
      */
-    void barrier();
+    void await(long mark);
+
+    /** Waits for an entry that is sent after this call began; see {@link #await}. */
+    default void barrier() {
+        await(mark());
+    }
 
     /**
      * To be called before a write begins, so that it is rejected while its outcome is still certain. Does not block.
