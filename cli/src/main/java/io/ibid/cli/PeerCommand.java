@@ -1,14 +1,10 @@
 package io.ibid.cli;
 
-import io.ibid.cli.config.SubscriptionQuery;
+import io.ibid.cli.config.Secret;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.SyncControl;
-import io.ibid.peer.transport.PeerAddress;
-import io.ibid.peer.transport.ServerAddress;
-import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -43,27 +39,19 @@ final class PeerCommand implements Callable<Integer> {
             description = "Address to listen on for peers; port 0 picks a free port. Repeatable. Default: none.")
     private List<String> listen = List.of();
 
+    @Mixin
+    private ConnectOptions connect = new ConnectOptions();
+
     @Option(
-            names = "--connect",
-            paramLabel = "HOST:PORT|URL",
-            description =
-                    "A peer's address, or the URL of a server or peer (http, https, ws, wss), to connect to, retrying until it responds. Repeatable.")
-    private List<String> connect = List.of();
+            names = "--dev-token",
+            paramLabel = "T",
+            defaultValue = ConnectOptions.DEFAULT_DEV_TOKEN,
+            description = "Development token for logging in to the --connect servers. Default: development.")
+    @Secret
+    private String devToken = ConnectOptions.DEFAULT_DEV_TOKEN;
 
     @Mixin
     private LanOptions lan = new LanOptions();
-
-    @Mixin
-    private DeviceLoginOptions logins = new DeviceLoginOptions();
-
-    @Option(
-            names = "--subscribe",
-            paramLabel = "QUERY",
-            converter = SubscriptionQuery.Converter.class,
-            description =
-                    "A query that selects the documents to receive from remote peers, or {\"query\": QUERY, \"args\": {...}} for one with"
-                            + " arguments. Repeatable. Default: none.")
-    private List<SubscriptionQuery> subscribe = List.of();
 
     @Option(
             names = "--fetch-attachments",
@@ -82,30 +70,6 @@ final class PeerCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    private static ServerAddress server(String url) {
-        try {
-            return ServerAddress.parse(url);
-        } catch (IbidException e) {
-            throw CommandFailure.usage("--connect: " + e.getMessage());
-        }
-    }
-
-    /** Refuses at the start an address that this peer would never be allowed to dial. */
-    private static void requireAllowed(String address, boolean hasSharedKey, int urls) {
-        try {
-            if (ServerAddress.isUrl(address)) {
-                // A small peer needs no wss, because peers with a credential use TLS inside the WebSocket.
-                if (!address.startsWith("ws://") || (!hasSharedKey && urls == 1)) {
-                    ServerAddress.parse(address).requireSafe();
-                }
-            } else if (!hasSharedKey && urls == 0) {
-                PeerAddress.parse(address).resolveLoopback();
-            }
-        } catch (UnknownHostException notYet) {
-            // The name may resolve later. The dialer reports it and retries.
-        }
-    }
-
     @Override
     public Integer call() {
         if (http == null) {
@@ -115,35 +79,25 @@ final class PeerCommand implements Callable<Integer> {
         List<String> listeners = listen.stream()
                 .map(text -> Address.of("--listen", text).toString())
                 .toList();
-        List<ServerAddress> servers = new ArrayList<>();
-        for (String partner : connect) {
-            if (ServerAddress.isUrl(partner)) {
-                servers.add(server(partner));
-            } else {
-                Address.of("--connect", partner);
-            }
+        if (connect.hasLogin() && !devToken.equals(ConnectOptions.DEFAULT_DEV_TOKEN)) {
+            throw CommandFailure.usage("--login cannot be combined with --dev-token");
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
-        boolean canAuthenticate = database.sharedKey() != null || !servers.isEmpty();
-        connect.forEach(address -> requireAllowed(address, database.sharedKey() != null, servers.size()));
-        Consumer<SyncControl> login = logins.forServers(servers);
+        boolean hasSharedKey = database.sharedKey() != null;
+        Consumer<OpenDatabase> connections = connect.forPeer(hasSharedKey, devToken);
         Consumer<SyncControl> discovery =
-                lan.check(canAuthenticate, spec.commandLine().getErr());
+                lan.check(hasSharedKey || connect.hasUrl(), spec.commandLine().getErr());
         try (ServingProcess process = service.start(database, spec.commandLine())) {
-            process.configureSync(login.andThen(discovery));
-            subscribe.forEach(process::subscribe);
+            process.configure(connections.andThen(open -> discovery.accept(open.sync())));
             if (fetchAttachments) {
                 process.fetchAttachments();
             }
             if (httpAddress != null) {
                 process.http(options.http(httpAddress));
             }
-            process.sync(listeners, connect);
-            if ((lan.isEnabled() || !connect.isEmpty()) && subscribe.isEmpty()) {
-                spec.commandLine()
-                        .getErr()
-                        .println("note: this peer has no --subscribe, so it will receive no documents");
-                spec.commandLine().getErr().flush();
+            process.sync(listeners, connect.addresses());
+            if (lan.isEnabled() || !connect.addresses().isEmpty()) {
+                connect.noteIfUnsubscribed(spec.commandLine().getErr(), "peer", "no documents");
             }
             return process.serve();
         }

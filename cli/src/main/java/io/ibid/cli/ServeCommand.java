@@ -1,12 +1,14 @@
 package io.ibid.cli;
 
 import io.ibid.cli.terminal.Console;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.server.ServerOptions;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +47,9 @@ final class ServeCommand implements Callable<Integer> {
     private LoginOptions logins = new LoginOptions();
 
     @Mixin
+    private ConnectOptions upstream = new ConnectOptions();
+
+    @Mixin
     private ProcessOptions service = new ProcessOptions();
 
     @Spec
@@ -59,9 +64,14 @@ final class ServeCommand implements Callable<Integer> {
         if (database.sharedKey() == null && server.providers().isEmpty()) {
             checkOpenPeerPort(peerAddress, server.developmentToken() != null);
         }
+        Consumer<OpenDatabase> region = upstream.forServer(database.sharedKey() != null, server.developmentToken());
+        if (!upstream.addresses().isEmpty()) {
+            upstream.noteIfUnsubscribed(spec.commandLine().getErr(), "server", "no documents from its upstream");
+        }
         try (ServingProcess process = service.start(database, spec.commandLine())) {
+            process.configure(region);
             process.http(server);
-            process.sync(List.of(peerAddress.toString()), List.of());
+            process.sync(List.of(peerAddress.toString()), upstream.addresses());
             return process.serve();
         }
     }

@@ -1,21 +1,16 @@
 package io.ibid.cli;
 
-import io.ibid.cli.config.SubscriptionQuery;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
-import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.CertificateAuthority;
 import io.ibid.peer.transport.Pem;
 import io.ibid.server.Server;
@@ -104,23 +99,9 @@ final class ServingProcess implements AutoCloseable {
         err.println("The TLS certificate is from this server's own CA. Clients trust it with: --ca " + file);
     }
 
-    /** Asks every partner for what the query selects, until somebody deletes the subscription. */
-    void subscribe(SubscriptionQuery subscription) {
-        Value.Struct arguments = Value.Struct.builder()
-                .put("query", Value.of(subscription.query()))
-                .put("args", subscription.arguments())
-                .build();
-        try {
-            database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
-                    .close();
-        } catch (IbidException refused) {
-            throw CommandFailure.failure("--subscribe " + subscription.query() + ": " + refused.getMessage());
-        }
-    }
-
     /** Applies options that must be in force before a port opens. */
-    void configureSync(Consumer<SyncControl> options) {
-        options.accept(database.sync());
+    void configure(Consumer<OpenDatabase> options) {
+        options.accept(database);
     }
 
     /** Fetches the attachments of all documents, as a server does. */

@@ -18,6 +18,11 @@ public interface ChannelLink {
         return grant().isServer();
     }
 
+    /** Whether this peer is a regional server, and the remote peer its upstream. */
+    default boolean isUpstream() {
+        return false;
+    }
+
     /** Whether the remote peer exchanges revocations, and vouches for references to attachments. */
     boolean usesLogins();
 

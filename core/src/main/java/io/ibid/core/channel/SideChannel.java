@@ -17,6 +17,14 @@ public interface SideChannel {
 
     /** The protocol's state for one remote peer, for as long as the session lasts. */
     interface Handler {
+        /** Drops every frame, for a remote peer with which the protocol is not run. */
+        Handler IGNORING = new Handler() {
+            @Override
+            public void received(byte[] frame) {}
+
+            @Override
+            public void closed() {}
+        };
 
         /**
          * Handles one whole frame of the channel.

@@ -158,6 +158,10 @@ public final class Revocations implements SideChannel, SystemCollection {
 
     @Override
     public Handler open(ChannelLink link) {
+        if (link.isUpstream()) {
+            // The two servers have different CAs, so neither could verify the other's revocations.
+            return Handler.IGNORING;
+        }
         RevocationPeer peer = new RevocationPeer(this, link);
         if (link.usesLogins() && !authorities.get().isEmpty()) {
             peers.add(peer);

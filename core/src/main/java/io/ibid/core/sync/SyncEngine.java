@@ -134,6 +134,15 @@ public final class SyncEngine {
         sessions.dispatcher().verifySkippedSessions();
     }
 
+    /**
+     * Makes this server a regional one, before {@link #start}. The peers that it dials are its upstream: it syncs with them as a device does,
+     * by its subscriptions, and answers for delivering its own devices' changes to them.
+     */
+    public void actAsRegionalServer() {
+        host.access().setRegional();
+        host.deliveries().expectUpstream();
+    }
+
     /** Starts dialing and accepting connections. */
     public void start() {
         startedAtMs = host.env().clock().monotonicMs();

@@ -76,6 +76,9 @@ public final class SimulatedPeer {
     /** The {@code stale_peer_policy} from the next start on. */
     public String stalePeerPolicy = "QUARANTINE";
 
+    /** Whether it is a regional server from its next start on. Its upstream are the peers that it dials. */
+    public boolean isRegional;
+
     /**
      * @param isServer whether it takes everything; else it takes what it subscribes
      */
@@ -240,6 +243,7 @@ public final class SimulatedPeer {
                     Store.cached(disk, memory),
                     scratch,
                     memory);
+            boolean isServer = SimulatedPeer.this.isServer || isRegional;
             SyncConfig standard = SyncConfig.of(databaseId, PeerKey.of(key), isServer);
             SyncConfig config = new SyncConfig(
                     databaseId,
@@ -269,6 +273,9 @@ public final class SimulatedPeer {
                             new Parameters(isServer, parameters),
                             config));
             database.sync().verifySkippedSessions();
+            if (isRegional) {
+                database.sync().actAsRegionalServer();
+            }
             applyLogin();
             if (!ablation.switches().isEmpty()) {
                 database.sync().intercept(new InjectedFaults(ablation, this, database.writer()));

@@ -73,6 +73,12 @@ public final class Stage {
         }
     }
 
+    void makeRegional(int... numbers) {
+        for (int number : numbers) {
+            cluster.peers().get(number).isRegional = true;
+        }
+    }
+
     void stop(int... numbers) {
         for (int number : numbers) {
             cluster.trace(SimulatedPeer.ADDRESS + number, "stop", "");
@@ -359,6 +365,10 @@ public final class Stage {
 
     void delete(int number, String id) {
         write(number, t -> t.delete(COLLECTION, key(id).id()));
+    }
+
+    void evict(int number, String id) {
+        write(number, t -> t.evict(COLLECTION, key(id).id()));
     }
 
     List<Change.Local> log() {

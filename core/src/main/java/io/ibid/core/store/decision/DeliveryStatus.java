@@ -26,6 +26,11 @@ public interface DeliveryStatus {
     /** Whether changes of the collection are meant to reach a remote peer. */
     boolean isExpected(String collection);
 
+    /** Whether this store must also deliver the changes that it has received from others, as a regional server's must. */
+    default boolean answersForAllAuthors() {
+        return false;
+    }
+
     /**
      * Whether nothing is left to deliver of a stored document's changes up to a commit: a remote peer at which delivery ends has them, or has
      * refused the document for good.

@@ -83,7 +83,7 @@ final class Retainer {
                 : evicted.retained().record();
     }
 
-    /** Whether the stored document has a change of this store that is not delivered. */
+    /** Whether the stored document has a change that this store must still deliver. */
     private boolean isUnsynced(Pending pending) {
         Record record = pending.base;
         DeliveryStatus delivery = retention.delivery();
@@ -97,6 +97,9 @@ final class Retainer {
         // The origin has the whole document.
         if (delivery.endsAt(origin, pending.key.collection())) {
             return false;
+        }
+        if (delivery.answersForAllAuthors()) {
+            return true;
         }
         long commit = newestOwnCommit(record.document(), pending.stub().lineage());
         return commit > 0 && !delivery.isSettled(record, commit);

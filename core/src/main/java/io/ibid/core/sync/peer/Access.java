@@ -22,6 +22,7 @@ public final class Access {
 
     private final PeerKey self;
     private final boolean isServer;
+    private boolean isRegional;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile Login login = Login.NONE;
 
@@ -29,6 +30,20 @@ public final class Access {
     public Access(PeerKey self, boolean isServer) {
         this.self = self;
         this.isServer = isServer;
+    }
+
+    /** Whether this peer is a regional server: a server to the peers that dial it, and a device to those that it dials. */
+    public boolean isRegional() {
+        return isRegional;
+    }
+
+    public void setRegional() {
+        isRegional = true;
+    }
+
+    /** Whether this peer has the role of a server towards the remote peer. */
+    public boolean serves(RemotePeer remote) {
+        return isServer && !remote.isUpstream();
     }
 
     public SyncScopes scopes() {
@@ -50,14 +65,14 @@ public final class Access {
     /** Whether this peer sends the collection to this kind of peer at all. */
     public boolean isInScope(RemotePeer remote, String collection) {
         return isPeerInfo(collection)
-                ? isServer || remote.isServer()
+                ? serves(remote) || remote.isServer()
                 : scopes.of(collection).admits(remote.isServer());
     }
 
     /** Whether the remote peer may receive the document, or learn its id. */
     public boolean mayRead(RemotePeer remote, DocumentKey key) {
         if (isPeerInfo(key.collection())) {
-            return isServer ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
+            return serves(remote) ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
         }
         return remote.grant().permissions().mayRead(key.collection(), key.id());
     }
@@ -65,7 +80,7 @@ public final class Access {
     /** Whether {@link #mayRead} is true for every document of the collection. */
     public boolean mayReadAll(RemotePeer remote, String collection) {
         return isPeerInfo(collection)
-                ? isServer && remote.isServer()
+                ? serves(remote) && remote.isServer()
                 : remote.grant().permissions().mayReadAll(collection);
     }
 

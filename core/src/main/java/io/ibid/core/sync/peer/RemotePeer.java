@@ -12,6 +12,7 @@ import io.ibid.core.sync.wire.Message;
  * @param claimsServer whether its HELLO says that it is a server, which earns it no rights
  * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
  * @param capabilities the capability bits of {@link Message.Hello}
+ * @param isUpstream whether this peer is a regional server and has dialled it, and so acts as a device towards it
  */
 public record RemotePeer(
         PeerKey peerKey,
@@ -19,7 +20,8 @@ public record RemotePeer(
         Grant grant,
         boolean claimsServer,
         long tombstoneTtlHours,
-        long capabilities) {
+        long capabilities,
+        boolean isUpstream) {
     private static final long HOUR_MS = 3_600_000;
 
     public boolean isServer() {

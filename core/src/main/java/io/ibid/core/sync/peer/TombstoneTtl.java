@@ -50,7 +50,8 @@ public final class TombstoneTtl {
 
     public void onConnected(RemotePeer remote) {
         long remoteHours = remote.tombstoneTtlHours();
-        if (remote.isServer() && !isServer && remoteHours > 0 && (serverHours == 0 || remoteHours < serverHours)) {
+        boolean isOwnServer = remote.isServer() && (!isServer || remote.isUpstream());
+        if (isOwnServer && remoteHours > 0 && (serverHours == 0 || remoteHours < serverHours)) {
             serverHours = remoteHours;
             warnIfCapped();
         }

@@ -38,7 +38,7 @@ final class AcceptancePolicy implements Reception {
         SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
         access = host.access();
         remote = context.remote();
-        isServer = host.config().isServer();
+        isServer = access.serves(remote);
         resurrects = host.tombstones().resurrects() || remote.resurrects();
         hasEverything = complete.contains(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : context.wanted()) {

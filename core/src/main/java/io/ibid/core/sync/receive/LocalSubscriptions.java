@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The ids that our queries have in one session, and the revisions of SUBS that held each query. Loop only. */
 final class LocalSubscriptions {
     private final SyncConfig config;
+    private final boolean wantsEverything;
 
     /** Ordered by id. Holds the wanted queries, and the cancelled ones that a coming CUT may still cover. */
     private List<Subscription> subscriptions = List.of();
@@ -44,8 +45,10 @@ final class LocalSubscriptions {
         }
     }
 
-    LocalSubscriptions(SyncConfig config) {
+    /** @param wantsEverything whether this peer is the remote peer's server, and so subscribes to all user collections */
+    LocalSubscriptions(SyncConfig config, boolean wantsEverything) {
         this.config = config;
+        this.wantsEverything = wantsEverything;
     }
 
     /** The revision of the last SUBS. */
@@ -57,7 +60,7 @@ final class LocalSubscriptions {
     SortedSet<QueryKey> keys(List<SubscriptionQuery> queries) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         queries.forEach(query -> keys.add(QueryKey.of(query)));
-        if (config.isServer()) {
+        if (wantsEverything) {
             keys.add(QueryKey.EVERYTHING);
         }
         return keys;
@@ -70,7 +73,7 @@ final class LocalSubscriptions {
     List<Message.Subs> update(List<SubscriptionQuery> wanted, @Nullable ResumeToken token) {
         SortedMap<QueryKey, @Nullable SubscriptionQuery> missing = new TreeMap<>();
         wanted.forEach(query -> missing.put(QueryKey.of(query), query));
-        if (config.isServer()) {
+        if (wantsEverything) {
             missing.put(QueryKey.EVERYTHING, null);
         }
 
@@ -168,7 +171,7 @@ final class LocalSubscriptions {
 
     /** Whether any SUBS of this session has used the id. */
     boolean wasSent(long id) {
-        return id == Message.Query.EVERYTHING ? config.isServer() : id <= lastId;
+        return id == Message.Query.EVERYTHING ? wantsEverything : id <= lastId;
     }
 
     /** Whether the wanted query was complete once, then cancelled, and is now wanted again. */

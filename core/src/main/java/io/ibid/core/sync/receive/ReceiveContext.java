@@ -28,7 +28,9 @@ record ReceiveContext(
 
     /** The queries to which we subscribe at this remote peer now. */
     List<SubscriptionQuery> wanted() {
-        return host.subscriptions().queriesFor(remote);
+        // A regional server's subscriptions are for its upstream. Its devices send everything anyway.
+        boolean isServedByRegion = host.access().isRegional() && !remote.isUpstream();
+        return isServedByRegion ? List.of() : host.subscriptions().queriesFor(remote);
     }
 
     /** Any thread. Whether fingerprints and filters for the remote peer may include the document. */

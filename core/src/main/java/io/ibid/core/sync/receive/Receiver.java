@@ -81,7 +81,7 @@ public final class Receiver {
     public Receiver(
             SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, SessionKey key) {
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
-        queries = new LocalSubscriptions(host.config());
+        queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
         tokens = new TokenTracker(context);
         evictions = new EvictionReporter(context);
         setAside = new IncomingSetAside(context);

@@ -85,6 +85,11 @@ final class ChannelMultiplexer {
         }
 
         @Override
+        public boolean isUpstream() {
+            return peer.isUpstream();
+        }
+
+        @Override
         public boolean usesLogins() {
             return peer.usesLogins();
         }

@@ -64,7 +64,7 @@ final class Handshake {
                     config.databaseId(),
                     config.peerKey().bytes(),
                     published.storeId(),
-                    config.isServer(),
+                    config.isServer() && !leadsUpstream(),
                     published.commitId(),
                     hlc,
                     nonce,
@@ -73,6 +73,10 @@ final class Handshake {
                     host.tombstones().configuredHours(),
                     link.credential());
         }
+    }
+
+    private boolean leadsUpstream() {
+        return host.access().isRegional() && link.isDialler();
     }
 
     private long capabilities() {
@@ -113,7 +117,8 @@ final class Handshake {
                 authenticate(hello),
                 hello.isServer(),
                 hello.tombstoneTtlHours(),
-                hello.capabilities());
+                hello.capabilities(),
+                leadsUpstream());
     }
 
     private Grant authenticate(Message.Hello hello) {

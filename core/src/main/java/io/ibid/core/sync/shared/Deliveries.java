@@ -40,7 +40,8 @@ public final class Deliveries implements DeliveryStatus {
     private final Map<PeerKey, Receipt> receipts = new ConcurrentSkipListMap<>();
     private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
 
-    // Both only ever become true.
+    // These only ever become true.
+    private volatile boolean expectsUpstream;
     private volatile boolean expectsRemotePeer;
     private volatile boolean expectsServer;
 
@@ -93,6 +94,17 @@ public final class Deliveries implements DeliveryStatus {
         expectsRemotePeer = true;
     }
 
+    /** Any thread. This store is a regional server's. Its devices count their changes as delivered, so it must pass those on too. */
+    public void expectUpstream() {
+        expectsUpstream = true;
+        expectServer();
+    }
+
+    /** Whether what the remote peer acknowledges can count as delivered. */
+    private boolean deliversTo(RemotePeer remote) {
+        return !isServer || remote.isUpstream();
+    }
+
     public void restrictTo(SyncScopes next) {
         scopes = next;
     }
@@ -103,7 +115,7 @@ public final class Deliveries implements DeliveryStatus {
             expectServer();
         }
         Receipt known = receipts.get(remote.peerKey());
-        if (!isServer && (known == null || !known.store.equals(remote.storeId()))) {
+        if (deliversTo(remote) && (known == null || !known.store.equals(remote.storeId()))) {
             receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), 0, any -> false));
         }
     }
@@ -112,7 +124,7 @@ public final class Deliveries implements DeliveryStatus {
 
     /** @param wanted the documents that the acknowledgement covers; callable by any thread */
     public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
-        if (!isServer) {
+        if (deliversTo(remote)) {
             receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
         }
     }
@@ -132,10 +144,15 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public boolean isExpected(String collection) {
-        return !isServer
+        return (!isServer || expectsUpstream)
                 && expectsRemotePeer
                 && DocumentKey.isUserCollection(collection)
                 && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY;
+    }
+
+    @Override
+    public boolean answersForAllAuthors() {
+        return expectsUpstream;
     }
 
     /** An acknowledgement also passes the documents that the remote peer has refused: evicting one of those discards it. */

@@ -21,7 +21,13 @@ class AccessTest {
 
     private static RemotePeer partner(boolean isServer) {
         return new RemotePeer(
-                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(0, 1), Grant.unrestricted(isServer), isServer, 0, 0);
+                PeerKey.of(new byte[PeerKey.LENGTH]),
+                new StoreId(0, 1),
+                Grant.unrestricted(isServer),
+                isServer,
+                0,
+                0,
+                false);
     }
 
     private static DocumentKey told(String peer) {
@@ -63,7 +69,7 @@ class AccessTest {
     @Test
     void a_login_without_permissions_still_exchanges_its_information() {
         Grant none = new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, false, 1, Grant.NEVER);
-        RemotePeer device = new RemotePeer(OWN, new StoreId(0, 1), none, false, 0, 0);
+        RemotePeer device = new RemotePeer(OWN, new StoreId(0, 1), none, false, 0, 0, false);
         access.setLogin(new Login(none, List.of()));
         DocumentKey own = told(OWN.toString());
         assertThat(List.of(access.mayRead(device, own), access.mayWrite(device, own), access.mayReceive(own)))

@@ -31,7 +31,7 @@ class ResumptionTest {
     /** The reason of the RESET that a remote peer with this token gets; null for none. */
     private @Nullable Reason resetReason(StoreId storeId, long commit, int chain) {
         RemotePeer remote = new RemotePeer(
-                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, false, 0, 0);
+                PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, false, 0, 0, false);
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.checkToken(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** An illegal move of our own is an {@link AssertionError}; only one of the remote peer is a {@link ProtocolException}. */
 class SendPhasesTest {
-    private static final RemotePeer REMOTE =
-            new RemotePeer(PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, false, 0, 0);
+    private static final RemotePeer REMOTE = new RemotePeer(
+            PeerKey.of(new byte[PeerKey.LENGTH]), new StoreId(1, 2), Grant.UNRESTRICTED, false, 0, 0, false);
 
     private final SendUnit unit = new SendUnit();
 

@@ -125,6 +125,11 @@ public final class SyncControl {
         transport.actAsServer(authority, requiresCredentials);
     }
 
+    /** Makes this server a regional one, whose upstream are the addresses that it dials. Call it before {@link #start} and any statement. */
+    public void actAsRegionalServer() {
+        onLoop(database.sync()::actAsRegionalServer);
+    }
+
     /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
     public boolean hasCredential() {
         return transport.canAuthenticate();

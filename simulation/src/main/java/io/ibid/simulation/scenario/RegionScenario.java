@@ -1,0 +1,90 @@
+package io.ibid.simulation.scenario;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Topology;
+import io.ibid.simulation.population.Wish;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/**
+ * An upstream server, two regional servers and three devices write and delete, while servers restart and lose their upstream. Then a regional
+ * server evicts a change that only it still has, and the upstream must get it all the same.
+ */
+public final class RegionScenario implements Scenario {
+    private static final int UPSTREAM = 0;
+    private static final int NORTH = 1;
+    private static final int SOUTH = 2;
+    private static final int NORTH_TILL = 3;
+    private static final int NORTH_KITCHEN = 4;
+    private static final int SOUTH_TILL = 5;
+    private static final int PEERS = 6;
+
+    private final long seed;
+
+    private RegionScenario(long seed) {
+        this.seed = seed;
+    }
+
+    /** The oracles judge a regional server like a device, by its subscriptions. */
+    public static WorldPlan plan(long seed) {
+        SortedSet<Wish> all = new TreeSet<>(List.of(Wish.whole(Stage.COLLECTION)));
+        List<Integer> parents = List.of(UPSTREAM, UPSTREAM, UPSTREAM, NORTH, NORTH, SOUTH);
+        List<List<Integer>> dials = List.of(
+                List.of(), List.of(UPSTREAM), List.of(UPSTREAM), List.of(NORTH), List.of(NORTH), List.of(SOUTH));
+        List<Boolean> servers = List.of(true, false, false, false, false, false);
+        Population population =
+                new Population(Topology.TREE, parents, dials, servers, Collections.nCopies(PEERS, all), false);
+        return Scenarios.plan(seed, Ablation.NONE, population, new RegionScenario(seed));
+    }
+
+    @Override
+    public void play(Stage stage) {
+        SplittableRandom random = new SplittableRandom(seed);
+        stage.makeRegional(NORTH, SOUTH);
+        stage.start(UPSTREAM, NORTH, SOUTH, NORTH_TILL, NORTH_KITCHEN, SOUTH_TILL);
+        for (int step = 0; step < 30; step++) {
+            act(stage, random);
+            stage.runUpTo(500);
+        }
+
+        stage.stop(UPSTREAM);
+        stage.put(NORTH_TILL, "order");
+        stage.await(() -> stage.shows(NORTH_KITCHEN, "order"));
+        stage.requireSeen(NORTH_KITCHEN, "order", NORTH_TILL);
+
+        stage.stop(NORTH_TILL, NORTH_KITCHEN);
+        stage.evict(NORTH, "order");
+        if (random.nextBoolean()) {
+            stage.stop(NORTH);
+            stage.start(NORTH);
+        }
+        stage.start(UPSTREAM);
+        stage.await(() -> stage.shows(SOUTH_TILL, "order"));
+        stage.requireSeen(SOUTH_TILL, "order", NORTH_TILL);
+        stage.start(NORTH_TILL, NORTH_KITCHEN);
+    }
+
+    private static void act(Stage stage, SplittableRandom random) {
+        int peer = random.nextInt(PEERS);
+        String id = String.valueOf(random.nextInt(5));
+        switch (random.nextInt(6)) {
+            case 0 -> {
+                int server = random.nextInt(3);
+                stage.stop(server);
+                stage.put(NORTH_TILL + random.nextInt(3), id);
+                stage.start(server);
+            }
+            case 1 -> stage.resetLink();
+            case 2 -> {
+                if (stage.shows(peer, id)) {
+                    stage.delete(peer, id);
+                }
+            }
+            default -> stage.put(peer, id);
+        }
+    }
+}

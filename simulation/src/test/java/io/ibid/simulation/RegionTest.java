@@ -1,0 +1,20 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.simulation.scenario.RegionScenario;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class RegionTest {
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 500 : 20;
+
+    @Test
+    void regional_servers_keep_causal_order_and_lose_no_change_of_their_devices() {
+        Worlds.inOrder(0, SEEDS - 1, seed -> World.run(RegionScenario.plan(seed)), report -> {
+            assertThat(report.violation()).as("seed %d", report.seed()).isNull();
+            return true;
+        });
+    }
+}
