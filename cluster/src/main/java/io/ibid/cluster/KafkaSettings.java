@@ -118,6 +118,10 @@ public final class KafkaSettings {
         return brokers;
     }
 
+    public boolean isPassedThrough(String name) {
+        return passedThrough.containsKey(name);
+    }
+
     /** What the operator should know about the settings that were passed through. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();

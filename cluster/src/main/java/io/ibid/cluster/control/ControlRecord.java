@@ -1,0 +1,69 @@
+package io.ibid.cluster.control;
+
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import java.util.Optional;
+
+/** A record of the control topic: a CBOR map with a {@code type}. Applying a record a second time changes nothing. */
+public sealed interface ControlRecord {
+    /**
+     * Creates a database, unless its id is taken.
+     *
+     * @param topic holds the database's log, and tells it from earlier databases with this id
+     * @param keyFiles the bytes of the device key and the CA, by file name
+     */
+    record Create(String id, String topic, Value.Struct keyFiles) implements ControlRecord {
+        /** Without the keys. */
+        @Override
+        public String toString() {
+            return "Create[" + id + ", " + topic + "]";
+        }
+    }
+
+    record Drop(String topic) implements ControlRecord {}
+
+    /** Sets the operator key, if the current one has the previous generation. The first generation is 1. */
+    record OperatorKey(long generation, Value.Binary hash) implements ControlRecord {}
+
+    /** Sets a value that never changes, unless it is set. */
+    record Constant(String name, String value) implements ControlRecord {}
+
+    default byte[] encode() {
+        Value.Struct.Builder map = Value.Struct.builder();
+        switch (this) {
+            case Create(String id, String topic, Value.Struct keyFiles) ->
+                map.put("type", Value.of("create"))
+                        .put("id", Value.of(id))
+                        .put("topic", Value.of(topic))
+                        .put("keyFiles", keyFiles);
+            case Drop(String topic) -> map.put("type", Value.of("drop")).put("topic", Value.of(topic));
+            case OperatorKey(long generation, Value.Binary hash) ->
+                map.put("type", Value.of("operatorKey"))
+                        .put("generation", Value.of(generation))
+                        .put("hash", hash);
+            case Constant(String name, String value) ->
+                map.put("type", Value.of("constant"))
+                        .put("name", Value.of(name))
+                        .put("value", Value.of(value));
+        }
+        return Cbor.encode(map.build());
+    }
+
+    /** Decodes an authenticated record; empty for a type of a later release. */
+    static Optional<ControlRecord> decode(byte[] bytes) {
+        Value.Struct map = (Value.Struct) Cbor.decode(bytes);
+        return Optional.ofNullable(
+                switch (text(map, "type")) {
+                    case "create" -> new Create(text(map, "id"), text(map, "topic"), (Value.Struct) map.get("keyFiles"));
+                    case "drop" -> new Drop(text(map, "topic"));
+                    case "operatorKey" ->
+                        new OperatorKey(((Value.Int) map.get("generation")).value(), (Value.Binary) map.get("hash"));
+                    case "constant" -> new Constant(text(map, "name"), text(map, "value"));
+                    default -> null;
+                });
+    }
+
+    private static String text(Value.Struct map, String name) {
+        return ((Value.Text) map.get(name)).value();
+    }
+}

@@ -1,0 +1,81 @@
+package io.ibid.cluster.control;
+
+import io.ibid.cluster.control.ControlRecord.Constant;
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.cluster.control.ControlRecord.Drop;
+import io.ibid.cluster.control.ControlRecord.OperatorKey;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fold of the control topic. Of two records that conflict, the first wins. Immutable.
+ *
+ * @param databases in the order of their creation
+ * @param droppedTopics the topics of all databases that were ever dropped
+ */
+public record ControlState(
+        List<Create> databases,
+        Set<String> droppedTopics,
+        @Nullable OperatorKey operatorKey,
+        Map<String, String> constants) {
+    public static final ControlState EMPTY = new ControlState(List.of(), Set.of(), null, Map.of());
+
+    /** The database with this id, ignoring case. */
+    public @Nullable Create database(String id) {
+        for (Create database : databases) {
+            if (database.id().equalsIgnoreCase(id)) {
+                return database;
+            }
+        }
+        return null;
+    }
+
+    public List<String> topics() {
+        return databases.stream().map(Create::topic).toList();
+    }
+
+    /** 0 before the first operator key. */
+    public long operatorKeyGeneration() {
+        return operatorKey == null ? 0 : operatorKey.generation();
+    }
+
+    public ControlState with(ControlRecord record) {
+        return switch (record) {
+            case Create create -> withDatabase(create);
+            case Drop(String topic) -> without(topic);
+            case OperatorKey key ->
+                key.generation() == operatorKeyGeneration() + 1
+                        ? new ControlState(databases, droppedTopics, key, constants)
+                        : this;
+            case Constant(String name, String value) -> withConstant(name, value);
+        };
+    }
+
+    private ControlState withDatabase(Create create) {
+        if (database(create.id()) != null || droppedTopics.contains(create.topic())) {
+            return this;
+        }
+        List<Create> more = Stream.concat(databases.stream(), Stream.of(create)).toList();
+        return new ControlState(more, droppedTopics, operatorKey, constants);
+    }
+
+    private ControlState without(String topic) {
+        Set<String> dropped = new HashSet<>(droppedTopics);
+        dropped.add(topic);
+        List<Create> rest = databases.stream()
+                .filter(database -> !database.topic().equals(topic))
+                .toList();
+        return new ControlState(rest, Set.copyOf(dropped), operatorKey, constants);
+    }
+
+    private ControlState withConstant(String name, String value) {
+        Map<String, String> more = new HashMap<>(constants);
+        more.putIfAbsent(name, value);
+        return new ControlState(databases, droppedTopics, operatorKey, Map.copyOf(more));
+    }
+}

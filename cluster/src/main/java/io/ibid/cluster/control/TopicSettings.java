@@ -1,0 +1,80 @@
+package io.ibid.cluster.control;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The settings of a topic, and those among them that could lose data.
+ *
+ * @param config the effective configuration, with the brokers' defaults
+ */
+record TopicSettings(int partitions, int replicas, Map<String, String> config) {
+    /** The default of Kafka's producers, which is twice the size of a fragment. */
+    private static final long MESSAGE_BYTES = 1 << 20;
+
+    /** Every setting that matters is explicit, so that the brokers' defaults do not apply. */
+    static TopicSettings forNewTopic(int replicas) {
+        Map<String, String> config = new HashMap<>(Map.of(
+                "cleanup.policy", "delete",
+                "retention.ms", "-1",
+                "retention.bytes", "-1",
+                "unclean.leader.election.enable", "false",
+                "min.insync.replicas", String.valueOf(Math.min(replicas, 2)),
+                "max.message.bytes", String.valueOf(2 * MESSAGE_BYTES),
+                // Sealed records do not compress.
+                "compression.type", "producer",
+                // Brokers reject the timestamps of a server whose clock is wrong.
+                "message.timestamp.type", "LogAppendTime",
+                // Trimming frees the disk by whole segments.
+                "segment.bytes", String.valueOf(128 << 20)));
+        if (replicas == 1) {
+            // Kafka relies on replicas instead of fsync.
+            config.put("flush.messages", "1");
+        }
+        return new TopicSettings(1, replicas, config);
+    }
+
+    /** What is unsafe with any number of brokers. */
+    List<String> faults() {
+        List<String> faults = new ArrayList<>();
+        if (partitions != 1) {
+            faults.add("it has " + partitions + " partitions instead of one");
+        }
+        require(faults, "cleanup.policy", "delete", "compaction removes records");
+        require(faults, "retention.ms", "-1", "Kafka deletes old records");
+        require(faults, "retention.bytes", "-1", "Kafka deletes old records");
+        if (number("max.message.bytes", MESSAGE_BYTES) < MESSAGE_BYTES) {
+            faults.add("max.message.bytes=" + config.get("max.message.bytes") + " rejects large writes (set it to "
+                    + MESSAGE_BYTES + " or more)");
+        }
+        return faults;
+    }
+
+    /** What loses acknowledged writes when one broker is lost. */
+    List<String> replicationFaults() {
+        List<String> faults = new ArrayList<>();
+        if (replicas < 2) {
+            faults.add("replication.factor=1 keeps one copy (add replicas with kafka-reassign-partitions)");
+        }
+        if (number("min.insync.replicas", 2) < 2) {
+            faults.add("min.insync.replicas=1 acknowledges a write that only one broker has (set it to 2)");
+        }
+        require(faults, "unclean.leader.election.enable", "false", "a broker that lacks records may lead");
+        return faults;
+    }
+
+    /** Services that speak Kafka's protocol may lack a setting. */
+    private void require(List<String> faults, String name, String safe, String effect) {
+        String value = config.getOrDefault(name, safe);
+        if (!value.equals(safe)) {
+            faults.add("with " + name + "=" + value + " " + effect + " (set it to " + safe + ")");
+        }
+    }
+
+    private long number(String name, long absent) {
+        String value = config.get(name);
+        return value == null ? absent : Long.parseLong(value);
+    }
+}

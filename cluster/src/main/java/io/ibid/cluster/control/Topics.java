@@ -1,0 +1,192 @@
+package io.ibid.cluster.control;
+
+import static io.ibid.cluster.KafkaErrors.await;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.KafkaErrors;
+import io.ibid.cluster.KafkaSettings;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Names, creates, checks and deletes the topics of one cluster. Thread-safe. Calls block for a limited time, and throw {@code
+ * cluster/unavailable} if Kafka does not respond or refuses.
+ */
+public final class Topics implements AutoCloseable {
+    private static final Pattern CONTROL_TOPIC = Pattern.compile("ibid-([0-9a-f]{16})-control");
+    private static final int REPLICAS = 3;
+    /** Brokers learn of a new topic one after the other. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(5);
+
+    private static final Duration PROPAGATION_POLL = Duration.ofMillis(20);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Admin admin;
+    private final String clusterId;
+
+    /** @throws IbidException {@code cluster/unavailable} if no broker responds, and other codes where trying again is of no use */
+    public Topics(KafkaSettings kafka, ClusterKey key) {
+        this.admin = Brokers.connect(kafka);
+        this.clusterId = key.clusterId();
+    }
+
+    public String control() {
+        return "ibid-" + clusterId + "-control";
+    }
+
+    /** The ids of all clusters on these brokers, as far as this client may see their topics. */
+    public List<String> clusters() {
+        return names().stream()
+                .map(CONTROL_TOPIC::matcher)
+                .filter(Matcher::matches)
+                .map(matcher -> matcher.group(1))
+                .sorted()
+                .toList();
+    }
+
+    public Set<String> names() {
+        try {
+            return await(admin.listTopics().names());
+        } catch (KafkaException e) {
+            throw KafkaErrors.unavailable("list Kafka's topics", e);
+        }
+    }
+
+    /** Creates the topic of a new database, and returns its name. */
+    public String createFor(String databaseId) {
+        String topic = "ibid-" + clusterId + "-" + databaseId + "-" + HexFormat.of().toHexDigits(RANDOM.nextInt());
+        create(topic);
+        return topic;
+    }
+
+    /** Creates a topic unless it exists: with three replicas, or as many as there are brokers. A broker that is down counts. */
+    public void create(String topic) {
+        for (int replicas = REPLICAS; ; replicas--) {
+            TopicSettings settings = TopicSettings.forNewTopic(replicas);
+            NewTopic request = new NewTopic(topic, settings.partitions(), (short) replicas).configs(settings.config());
+            try {
+                await(admin.createTopics(List.of(request)).all());
+                return;
+            } catch (TopicExistsException createdMeanwhile) {
+                return;
+            } catch (KafkaException e) {
+                if (replicas == 1 || !(e instanceof InvalidReplicationFactorException)) {
+                    throw KafkaErrors.unavailable("create the topic " + topic, e);
+                }
+            }
+        }
+    }
+
+    /**
+     * Checks that a topic keeps what it acknowledges.
+     *
+     * @return the risks that cannot be avoided because Kafka has only one broker
+     * @throws IbidException {@code validation/invalid} if a setting could lose data, {@code store/corrupt} if the topic is missing
+     */
+    public List<String> requireSafe(String topic) {
+        try {
+            TopicSettings settings = settingsOnceVisible(topic);
+            List<String> faults = new ArrayList<>(settings.faults());
+            List<String> risks = settings.replicationFaults();
+            if (!risks.isEmpty()
+                    && (settings.replicas() > 1 || await(admin.describeCluster().nodes()).size() > 1)) {
+                faults.addAll(risks);
+            }
+            if (!faults.isEmpty()) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "the settings of the Kafka topic " + topic + " could lose data: " + String.join("; ", faults));
+            }
+            return risks;
+        } catch (KafkaException e) {
+            throw KafkaErrors.unavailable("read the settings of the topic " + topic, e);
+        }
+    }
+
+    private TopicSettings settingsOnceVisible(String topic) {
+        long deadline = System.nanoTime() + PROPAGATION.toNanos();
+        Optional<TopicSettings> settings = settings(topic);
+        while (settings.isEmpty() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(PROPAGATION_POLL.toNanos());
+            settings = settings(topic);
+        }
+        return settings.orElseThrow(() -> new IbidException(
+                ErrorCode.STORE_CORRUPT,
+                "the Kafka topic " + topic + " is missing; drop its database, and restore a backup"));
+    }
+
+    private Optional<TopicSettings> settings(String topic) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try {
+            TopicDescription description =
+                    await(admin.describeTopics(List.of(topic)).allTopicNames()).values().iterator().next();
+            Map<String, String> config = new HashMap<>();
+            for (ConfigEntry entry :
+                    await(admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries()) {
+                if (entry.value() != null) {
+                    config.put(entry.name(), entry.value());
+                }
+            }
+            int replicas = description.partitions().getFirst().replicas().size();
+            return Optional.of(new TopicSettings(description.partitions().size(), replicas, config));
+        } catch (UnknownTopicOrPartitionException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The offset after the last record that Kafka has acknowledged. */
+    public long endOffset(String topic, Duration timeout) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(Math.toIntExact(timeout.toMillis()));
+        try {
+            return await(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options).partitionResult(partition))
+                    .offset();
+        } catch (KafkaException e) {
+            throw KafkaErrors.unavailable("read the Kafka topic " + topic, e);
+        }
+    }
+
+    /** Deletes those of the topics that exist. */
+    public void delete(Collection<String> topics) {
+        admin.deleteTopics(topics).topicNameValues().forEach((topic, deletion) -> {
+            try {
+                await(deletion);
+            } catch (UnknownTopicOrPartitionException deletedMeanwhile) {
+                // Every server deletes the topic of a dropped database.
+            } catch (KafkaException e) {
+                throw KafkaErrors.unavailable("delete the topic " + topic, e);
+            }
+        });
+    }
+
+    /** Fails the calls that are running. */
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+}
