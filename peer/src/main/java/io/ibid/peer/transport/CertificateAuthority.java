@@ -92,7 +92,7 @@ public final class CertificateAuthority {
         Path file = folder.resolve(FILE);
         try {
             if (Files.notExists(file)) {
-                DurableFile.write(file, create(databaseId).getBytes(StandardCharsets.US_ASCII), true);
+                DurableFile.write(file, generate(databaseId), true);
             }
             return parse(Files.readString(file, StandardCharsets.ISO_8859_1), databaseId);
         } catch (IOException e) {
@@ -107,6 +107,16 @@ public final class CertificateAuthority {
                             + " is damaged; restore it from a backup, or delete it to create"
                             + " a new one, which every client must then trust anew",
                     e);
+        }
+    }
+
+    /** The contents of {@link #FILE} for a new authority. */
+    public static byte[] generate(String databaseId) {
+        try {
+            return create(databaseId).getBytes(StandardCharsets.US_ASCII);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "cannot create a certificate authority: " + e.getMessage(), e);
         }
     }
 

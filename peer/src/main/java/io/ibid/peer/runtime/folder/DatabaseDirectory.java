@@ -54,10 +54,14 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
             FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
+            ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
             Residence place;
             if (leadership != null) {
                 place = Residence.CLUSTER;
                 this.durable = Store.cached(leadership.storage(), memory);
+            } else if (replica != null) {
+                place = Residence.CLUSTER;
+                this.durable = new ReadOnlyStorage(store(options, residence), () -> ReplicaFolder.refusal(path, replica));
             } else {
                 place = inMemory ? Residence.UNKNOWN : residence;
                 this.durable = inMemory ? new MemoryStorage() : store(options, residence);

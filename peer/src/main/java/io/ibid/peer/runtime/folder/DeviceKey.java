@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * (PKCS#8) and {@code device_key.pub} (X.509), both DER.
  */
 public final class DeviceKey implements Signatures {
-    private static final String PRIVATE_FILE = "device_key";
-    private static final String PUBLIC_FILE = "device_key.pub";
+    static final String PRIVATE_FILE = "device_key";
+    static final String PUBLIC_FILE = "device_key.pub";
 
     /** Two numbers of 32 bytes. */
     private static final String SIGNATURE = "SHA256withECDSAinP1363Format";
@@ -58,9 +58,7 @@ public final class DeviceKey implements Signatures {
         try {
             FileTree.create(directory);
             if (!Files.exists(privateFile)) {
-                KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-                generator.initialize(new ECGenParameterSpec("secp256r1"));
-                KeyPair pair = generator.generateKeyPair();
+                KeyPair pair = generate();
                 // The private file comes last: it is what says that the pair is complete.
                 DurableFile.write(publicFile, pair.getPublic().getEncoded(), false);
                 DurableFile.write(privateFile, pair.getPrivate().getEncoded(), true);
@@ -82,6 +80,16 @@ public final class DeviceKey implements Signatures {
         } catch (IOException | GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "Cannot read the device key in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    static KeyPair generate() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot generate a device key: " + e.getMessage(), e);
         }
     }
 

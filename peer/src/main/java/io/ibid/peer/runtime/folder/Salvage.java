@@ -59,6 +59,12 @@ public final class Salvage {
     public static Outcome run(Path folder, String databaseId) {
         try (DirectoryLock lock = DirectoryLock.acquire(folder)) {
             FormatMarker.check(folder, databaseId);
+            if (ReplicaFolder.marker(folder) != null) {
+                throw new IbidException(
+                        ErrorCode.STORE_FORMAT,
+                        "Cannot salvage " + folder + ": it is a replica in a cluster; move it away, and the server"
+                                + " rebuilds it at its next start");
+            }
             DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"));
             key.check();
             return new Salvage(folder).replaceStore(new StoreIdentity(databaseId, key.publicPoint()));

@@ -1,0 +1,161 @@
+package io.ibid.peer.runtime.folder;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.transport.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folder of a database that belongs to a cluster. Its file {@code ibid_cluster} names the cluster and the log of which the store is a
+ * copy. Only that log may change the store, so outside its cluster the folder opens read-only.
+ */
+public final class ReplicaFolder {
+    private static final String MARKER = "ibid_cluster";
+    private static final String AUTH = "ditto_auth/";
+    /** The private key follows the public one, because it says that the pair is complete. */
+    private static final List<String> KEY_FILES =
+            List.of(AUTH + DeviceKey.PUBLIC_FILE, AUTH + DeviceKey.PRIVATE_FILE, CertificateAuthority.FILE);
+
+    /** The two lines of {@code ibid_cluster}. */
+    public record Marker(String clusterId, String topic) {}
+
+    private ReplicaFolder() {}
+
+    /** Null if the folder is absent or belongs to no cluster. */
+    public static @Nullable Marker marker(Path folder) {
+        Path file = folder.resolve(MARKER);
+        if (!Files.exists(file)) {
+            return null;
+        }
+        try {
+            List<String> lines = Files.readAllLines(file, US_ASCII);
+            if (lines.size() < 2) {
+                throw new IOException("it lacks the cluster's id or the topic");
+            }
+            return new Marker(lines.get(0), lines.get(1));
+        } catch (IOException e) {
+            throw failure("read", file, e);
+        }
+    }
+
+    /** Whether the folder holds a store that belongs to no cluster. */
+    public static boolean isStandalone(Path folder) {
+        return marker(folder) == null
+                && Files.exists(folder.resolve("ditto_store"))
+                && !FormatMarker.isDeleting(folder);
+    }
+
+    /** @throws IbidException {@code store/format} if the folder belongs to a cluster */
+    public static void requireNoCluster(Path folder) {
+        Marker marker = marker(folder);
+        if (marker != null) {
+            throw refusal(folder, marker);
+        }
+    }
+
+    static IbidException refusal(Path folder, Marker marker) {
+        return new IbidException(
+                ErrorCode.STORE_FORMAT,
+                folder + " is a replica in the cluster " + marker.clusterId() + ", and only the cluster may change it;"
+                        + " start it with serve --kafka and --cluster-key, or restore a backup to get a single server");
+    }
+
+    /** Keeps other servers of a cluster out of a data folder, which is created if it is absent. */
+    public static DatabaseDirectory.Lock lockDataFolder(Path dataFolder) {
+        return DirectoryLock.acquire(dataFolder)::closeAndDelete;
+    }
+
+    /** The device key and the CA of a new database, by file name. */
+    public static Value.Struct newKeyFiles(String databaseId) {
+        KeyPair pair = DeviceKey.generate();
+        return Value.Struct.builder()
+                .put(AUTH + DeviceKey.PUBLIC_FILE, new Value.Binary(pair.getPublic().getEncoded()))
+                .put(AUTH + DeviceKey.PRIVATE_FILE, new Value.Binary(pair.getPrivate().getEncoded()))
+                .put(CertificateAuthority.FILE, new Value.Binary(CertificateAuthority.generate(databaseId)))
+                .build();
+    }
+
+    /** The device key and the CA of an existing database, by file name. Creates those that it lacks. */
+    public static Value.Struct keyFiles(Path folder, String databaseId) {
+        DeviceKey.open(folder.resolve(AUTH)).check();
+        CertificateAuthority.open(folder, databaseId);
+        Value.Struct.Builder files = Value.Struct.builder();
+        for (String name : KEY_FILES) {
+            try {
+                files.put(name, new Value.Binary(Files.readAllBytes(folder.resolve(name))));
+            } catch (IOException e) {
+                throw failure("read", folder.resolve(name), e);
+            }
+        }
+        return files.build();
+    }
+
+    /**
+     * Makes an empty folder a replica, or completes and repairs the key files of one.
+     *
+     * @throws IbidException {@code io/already-exists} if the folder holds another store, which stays as it is
+     */
+    public static void prepare(Path folder, String databaseId, Marker marker, Value.Struct keyFiles) {
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(folder, databaseId)) {
+            Marker found = marker(folder);
+            if (isStandalone(folder) || (found != null && !found.equals(marker))) {
+                String owner = found == null ? "a single server" : "the Kafka topic " + found.topic();
+                throw new IbidException(
+                        ErrorCode.IO_ALREADY_EXISTS,
+                        "the cluster already has a database " + databaseId + ", and " + folder
+                                + " holds another one, which belongs to " + owner + "; move that folder away");
+            }
+            if (found == null) {
+                mark(folder, marker);
+            }
+            FileTree.create(folder.resolve(AUTH));
+            for (String name : KEY_FILES) {
+                writeIfChanged(folder.resolve(name), ((Value.Binary) keyFiles.get(name)).bytes());
+            }
+        }
+    }
+
+    /** Marks a folder whose store is, or will be, a copy of the log. */
+    public static void mark(Path folder, Marker marker) {
+        writeIfChanged(folder.resolve(MARKER), (marker.clusterId() + "\n" + marker.topic() + "\n").getBytes(US_ASCII));
+    }
+
+    /** Deletes the replica of a dropped database. The marker goes last, so that the next start completes an interrupted deletion. */
+    public static void delete(Path folder, String databaseId) {
+        DatabaseDeletion.delete(folder, databaseId);
+        try {
+            Files.deleteIfExists(folder.resolve(MARKER));
+            DurableDirectory.sync(folder);
+        } catch (IOException e) {
+            throw failure("delete", folder.resolve(MARKER), e);
+        }
+        // A folder with other files, or a mount point, stays.
+        boolean unused = folder.toFile().delete();
+    }
+
+    private static void writeIfChanged(Path file, byte[] content) {
+        try {
+            if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+                DurableFile.write(file, content, true);
+            }
+        } catch (IOException e) {
+            throw failure("write", file, e);
+        }
+    }
+
+    private static IbidException failure(String operation, Path file, IOException cause) {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND, "Cannot " + operation + " " + file + ": " + cause.getMessage(), cause);
+    }
+}
