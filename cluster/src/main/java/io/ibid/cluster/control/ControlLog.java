@@ -51,6 +51,7 @@ public final class ControlLog implements AutoCloseable {
 
     private volatile ControlState state = ControlState.EMPTY;
     private volatile @Nullable String failure;
+    private volatile Runnable listener = () -> {};
     private volatile boolean closed;
 
     /** Starts to read the topic, which must exist. */
@@ -61,6 +62,11 @@ public final class ControlLog implements AutoCloseable {
         this.topic = topics.control();
         this.consumer = KafkaErrors.create(() -> new KafkaConsumer<>(kafka.consumer("control")));
         this.thread = Thread.ofPlatform().name("ibid-control").daemon().start(this::follow);
+    }
+
+    /** Sets what runs after each record. It must not block. */
+    public void onChange(Runnable changed) {
+        listener = changed;
     }
 
     /** What this server has read so far. */
@@ -75,7 +81,8 @@ public final class ControlLog implements AutoCloseable {
      */
     public ControlState refresh(Duration timeout) {
         if (!awaitPosition(topics.endOffset(topic, timeout), timeout)) {
-            throw new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "cannot read the Kafka topic " + topic + ": " + why());
+            throw new IbidException(
+                    ErrorCode.CLUSTER_UNAVAILABLE, "cannot read the Kafka topic " + topic + ": " + why());
         }
         return state;
     }
@@ -113,7 +120,8 @@ public final class ControlLog implements AutoCloseable {
 
     private static IbidException outcomeUnknown(String operation, String reason) {
         return new IbidException(
-                ErrorCode.CLUSTER_OUTCOME_UNKNOWN, "the outcome of the request to " + operation + " is unknown: " + reason);
+                ErrorCode.CLUSTER_OUTCOME_UNKNOWN,
+                "the outcome of the request to " + operation + " is unknown: " + reason);
     }
 
     private String why() {
@@ -169,7 +177,7 @@ public final class ControlLog implements AutoCloseable {
 
     private void fold(ConsumerRecord<byte[], byte[]> record) {
         Optional.ofNullable(record.value())
-                .flatMap(sealed -> key.open(topic, sealed))
+                .flatMap(value -> key.open(topic, value))
                 .flatMap(ControlRecord::decode)
                 .ifPresentOrElse(
                         decoded -> state = state.with(decoded),
@@ -186,6 +194,7 @@ public final class ControlLog implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+        listener.run();
     }
 
     @Override

@@ -54,7 +54,8 @@ public sealed interface ControlRecord {
         Value.Struct map = (Value.Struct) Cbor.decode(bytes);
         return Optional.ofNullable(
                 switch (text(map, "type")) {
-                    case "create" -> new Create(text(map, "id"), text(map, "topic"), (Value.Struct) map.get("keyFiles"));
+                    case "create" ->
+                        new Create(text(map, "id"), text(map, "topic"), (Value.Struct) map.get("keyFiles"));
                     case "drop" -> new Drop(text(map, "topic"));
                     case "operatorKey" ->
                         new OperatorKey(((Value.Int) map.get("generation")).value(), (Value.Binary) map.get("hash"));

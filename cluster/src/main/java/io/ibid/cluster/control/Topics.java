@@ -79,7 +79,8 @@ public final class Topics implements AutoCloseable {
 
     /** Creates the topic of a new database, and returns its name. */
     public String createFor(String databaseId) {
-        String topic = "ibid-" + clusterId + "-" + databaseId + "-" + HexFormat.of().toHexDigits(RANDOM.nextInt());
+        String topic =
+                "ibid-" + clusterId + "-" + databaseId + "-" + HexFormat.of().toHexDigits(RANDOM.nextInt());
         create(topic);
         return topic;
     }
@@ -114,7 +115,8 @@ public final class Topics implements AutoCloseable {
             List<String> faults = new ArrayList<>(settings.faults());
             List<String> risks = settings.replicationFaults();
             if (!risks.isEmpty()
-                    && (settings.replicas() > 1 || await(admin.describeCluster().nodes()).size() > 1)) {
+                    && (settings.replicas() > 1
+                            || await(admin.describeCluster().nodes()).size() > 1)) {
                 faults.addAll(risks);
             }
             if (!faults.isEmpty()) {
@@ -143,11 +145,18 @@ public final class Topics implements AutoCloseable {
     private Optional<TopicSettings> settings(String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            TopicDescription description =
-                    await(admin.describeTopics(List.of(topic)).allTopicNames()).values().iterator().next();
+            TopicDescription description = await(
+                            admin.describeTopics(List.of(topic)).allTopicNames())
+                    .values()
+                    .iterator()
+                    .next();
             Map<String, String> config = new HashMap<>();
-            for (ConfigEntry entry :
-                    await(admin.describeConfigs(List.of(resource)).all()).values().iterator().next().entries()) {
+            for (ConfigEntry entry : await(
+                            admin.describeConfigs(List.of(resource)).all())
+                    .values()
+                    .iterator()
+                    .next()
+                    .entries()) {
                 if (entry.value() != null) {
                     config.put(entry.name(), entry.value());
                 }
@@ -164,7 +173,8 @@ public final class Topics implements AutoCloseable {
         TopicPartition partition = new TopicPartition(topic, 0);
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(Math.toIntExact(timeout.toMillis()));
         try {
-            return await(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options).partitionResult(partition))
+            return await(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
+                            .partitionResult(partition))
                     .offset();
         } catch (KafkaException e) {
             throw KafkaErrors.unavailable("read the Kafka topic " + topic, e);

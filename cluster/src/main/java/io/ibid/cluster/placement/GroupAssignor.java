@@ -54,11 +54,11 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
             assignments.put(consumer, new Assignment(List.of()));
             open(REPORT, subscription.userData(), Report::decode).ifPresent(report -> reports.put(consumer, report));
         });
-        List<ServerInfo> members = reports.values().stream().map(Report::server).toList();
-        List<Set<String>> shares = Placement.assign(List.copyOf(reports.values()));
+        List<ServerInfo> servers = reports.values().stream().map(Report::server).toList();
+        Map<String, Integer> leaders = Placement.assign(List.copyOf(reports.values()));
         int index = 0;
         for (String consumer : reports.keySet()) {
-            byte[] sealed = key().seal(ASSIGNMENT, new Share(members, shares.get(index++)).encode());
+            byte[] sealed = key().seal(ASSIGNMENT, new Share(servers, leaders, index++).encode());
             assignments.put(consumer, new Assignment(List.of(), ByteBuffer.wrap(sealed)));
         }
         return new GroupAssignment(assignments);

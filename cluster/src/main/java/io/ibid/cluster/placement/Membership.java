@@ -56,7 +56,7 @@ public final class Membership implements AutoCloseable {
     private final Thread thread;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    private volatile List<ServerInfo> members = List.of();
+    private volatile Share share = new Share(List.of(), Map.of(), 0);
     private volatile @Nullable String failure;
 
     // Confined to the thread.
@@ -83,8 +83,15 @@ public final class Membership implements AutoCloseable {
     }
 
     /** The servers at the last rebalance; empty before the first. */
-    public List<ServerInfo> members() {
-        return members;
+    public List<ServerInfo> servers() {
+        return share.servers();
+    }
+
+    /** The address of the server that the last rebalance chose to lead a database. */
+    public @Nullable String chosenLeader(String topic) {
+        Share last = share;
+        Integer index = last.leaders().get(topic);
+        return index == null ? null : last.servers().get(index).address();
     }
 
     /** Why Kafka refuses this server's membership, if it does. */
@@ -116,7 +123,7 @@ public final class Membership implements AutoCloseable {
             // The loop ends.
         } catch (RuntimeException e) {
             String reason = "cannot join the consumer group " + group + ": " + KafkaErrors.reason(e);
-            if (!reason.equals(failure) && !members.isEmpty()) {
+            if (!reason.equals(failure) && !servers().isEmpty()) {
                 LOG.error("This server {}", reason);
             }
             failure = reason;
@@ -146,14 +153,16 @@ public final class Membership implements AutoCloseable {
         return new Report(self, standings);
     }
 
-    void onShare(Share share) {
-        LOG.debug("Rebalanced: {} servers; this one leads {}", share.members().size(), share.topics());
+    void onShare(Share received) {
+        Set<String> topics = received.topics();
+        LOG.debug(
+                "Rebalanced: {} servers; this one leads {}", received.servers().size(), topics);
         isRebalancing = false;
         failure = null;
-        members = share.members();
-        assumed.replaceAll((topic, role) ->
-                share.topics().contains(topic) ? LEADING : role == LEADING ? Standing.Role.RESIGNING : role);
-        replicas.lead(share.topics());
+        share = received;
+        assumed.replaceAll(
+                (topic, role) -> topics.contains(topic) ? LEADING : role == LEADING ? Standing.Role.RESIGNING : role);
+        replicas.lead(topics);
     }
 
     /** Leaves the group, so that the other servers rebalance at once. Idempotent. */

@@ -6,8 +6,10 @@ import static io.ibid.cluster.placement.Standing.Role.RESIGNING;
 import static io.ibid.cluster.placement.Standing.Role.WARM;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +37,8 @@ final class Placement {
                 .toList();
     }
 
-    /** The topics that each server should lead, in the order of the reports. */
-    static List<Set<String>> assign(List<Report> reports) {
+    /** The index of the report of the server that should lead each database now, by topic. */
+    static Map<String, Integer> assign(List<Report> reports) {
         SortedSet<String> topics = new TreeSet<>();
         reports.forEach(report -> topics.addAll(report.standings().keySet()));
         Placement placement = new Placement(reports);
@@ -49,26 +51,32 @@ final class Placement {
         do {
             moved = placement.moveOne();
         } while (moved);
-        return placement.plans.stream().map(placement::granted).toList();
+        return placement.granted();
     }
 
     private Optional<Plan> leaderOf(String topic) {
         return plans.stream()
                 .filter(plan -> plan.report().has(topic, LEADING))
-                .max(Comparator.comparingLong(plan -> Objects.requireNonNull(
-                                plan.report().standings().get(topic))
-                        .term()));
+                .max(Comparator.comparingLong(
+                        plan -> Objects.requireNonNull(plan.report().standings().get(topic))
+                                .term()));
     }
 
     private void place(String topic) {
+        if (isNew(topic)) {
+            leastLoaded(report -> report.standings().containsKey(topic))
+                    .ifPresent(plan -> plan.topics().add(topic));
+            return;
+        }
         leastLoaded(report -> report.has(topic, WARM) || report.has(topic, RESIGNING))
                 .or(() -> leastLoaded(report -> report.has(topic, COLD)))
                 .ifPresent(plan -> plan.topics().add(topic));
     }
 
     private boolean moveOne() {
-        List<Plan> mostLoadedFirst =
-                plans.stream().sorted(Comparator.comparingInt(Placement::load).reversed()).toList();
+        List<Plan> mostLoadedFirst = plans.stream()
+                .sorted(Comparator.comparingInt(Placement::load).reversed())
+                .toList();
         for (Plan from : mostLoadedFirst) {
             for (String topic : from.topics()) {
                 Optional<Plan> to = leastLoaded(report -> report.has(topic, WARM));
@@ -86,17 +94,33 @@ final class Placement {
     }
 
     private Optional<Plan> leastLoaded(Predicate<Report> eligible) {
-        return plans.stream().filter(plan -> eligible.test(plan.report())).min(Comparator.comparingInt(Placement::load));
+        return plans.stream()
+                .filter(plan -> eligible.test(plan.report()))
+                .min(Comparator.comparingInt(Placement::load));
     }
 
     private static int load(Plan plan) {
         return plan.topics().size();
     }
 
-    private Set<String> granted(Plan plan) {
-        Set<String> topics = new TreeSet<>(plan.topics());
-        topics.removeIf(topic -> moving.contains(topic) || (isResigning(topic) && leaderOf(topic).isEmpty()));
-        return topics;
+    private Map<String, Integer> granted() {
+        Map<String, Integer> leaders = new HashMap<>();
+        for (int index = 0; index < plans.size(); index++) {
+            for (String topic : plans.get(index).topics()) {
+                if (!moving.contains(topic)
+                        && !(isResigning(topic) && leaderOf(topic).isEmpty())) {
+                    leaders.put(topic, index);
+                }
+            }
+        }
+        return leaders;
+    }
+
+    /** Nobody has led the database, so there is nothing to catch up on. */
+    private boolean isNew(String topic) {
+        return plans.stream()
+                .map(plan -> plan.report().standings().get(topic))
+                .allMatch(standing -> standing == null || standing.term() == Standing.NO_TERM);
     }
 
     private boolean isResigning(String topic) {

@@ -2,29 +2,50 @@ package io.ibid.cluster.placement;
 
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * What a server receives at the end of a rebalance.
  *
- * @param topics of the databases that the server should lead
+ * @param leaders the index of the server that should lead each database, by topic
+ * @param recipient the index of the server that receives this share
  */
-public record Share(List<ServerInfo> members, Set<String> topics) {
+public record Share(List<ServerInfo> servers, Map<String, Integer> leaders, int recipient) {
+    /** The topics of the databases that the recipient should lead. */
+    public Set<String> topics() {
+        return leaders.entrySet().stream()
+                .filter(leader -> leader.getValue() == recipient)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     byte[] encode() {
+        Value.Struct.Builder indexes = Value.Struct.builder();
+        leaders.forEach((topic, index) -> indexes.put(topic, Value.of((long) index)));
+        List<Value> infos = servers.stream().<Value>map(ServerInfo::toValue).toList();
         return Cbor.encode(Value.Struct.builder()
-                .put("members", new Value.Array(members.stream().<Value>map(ServerInfo::toValue).toList()))
-                .put("topics", new Value.Array(topics.stream().<Value>map(Value::of).toList()))
+                .put("servers", new Value.Array(infos))
+                .put("leaders", indexes.build())
+                .put("recipient", Value.of((long) recipient))
                 .build());
     }
 
     static Share decode(byte[] bytes) {
         Value.Struct map = (Value.Struct) Cbor.decode(bytes);
-        List<Value> members = ((Value.Array) map.get("members")).elements();
-        List<Value> topics = ((Value.Array) map.get("topics")).elements();
-        return new Share(
-                members.stream().map(ServerInfo::of).toList(),
-                topics.stream().map(topic -> ((Value.Text) topic).value()).collect(Collectors.toUnmodifiableSet()));
+        Value.Struct indexes = (Value.Struct) map.get("leaders");
+        Map<String, Integer> leaders = new HashMap<>();
+        for (int i = 0; i < indexes.size(); i++) {
+            leaders.put(indexes.name(i), index(indexes.value(i)));
+        }
+        List<Value> infos = ((Value.Array) map.get("servers")).elements();
+        return new Share(infos.stream().map(ServerInfo::of).toList(), leaders, index(map.get("recipient")));
+    }
+
+    private static int index(Value number) {
+        return Math.toIntExact(((Value.Int) number).value());
     }
 }

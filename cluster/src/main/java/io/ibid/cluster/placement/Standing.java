@@ -6,6 +6,8 @@ package io.ibid.cluster.placement;
  * @param term the latest term that the server knows; of two servers that report to lead, the one with the lower term was deposed
  */
 public record Standing(Role role, long term) {
+    public static final long NO_TERM = -1;
+
     public enum Role {
         /** Leads, or is claiming. */
         LEADING,

@@ -61,7 +61,8 @@ public final class DatabaseDirectory implements AutoCloseable {
                 this.durable = Store.cached(leadership.storage(), memory);
             } else if (replica != null) {
                 place = Residence.CLUSTER;
-                this.durable = new ReadOnlyStorage(store(options, residence), () -> ReplicaFolder.refusal(path, replica));
+                this.durable =
+                        new ReadOnlyStorage(store(options, residence), () -> ReplicaFolder.refusal(path, replica));
             } else {
                 place = inMemory ? Residence.UNKNOWN : residence;
                 this.durable = inMemory ? new MemoryStorage() : store(options, residence);

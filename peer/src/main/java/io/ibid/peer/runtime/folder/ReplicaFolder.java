@@ -80,8 +80,12 @@ public final class ReplicaFolder {
     public static Value.Struct newKeyFiles(String databaseId) {
         KeyPair pair = DeviceKey.generate();
         return Value.Struct.builder()
-                .put(AUTH + DeviceKey.PUBLIC_FILE, new Value.Binary(pair.getPublic().getEncoded()))
-                .put(AUTH + DeviceKey.PRIVATE_FILE, new Value.Binary(pair.getPrivate().getEncoded()))
+                .put(
+                        AUTH + DeviceKey.PUBLIC_FILE,
+                        new Value.Binary(pair.getPublic().getEncoded()))
+                .put(
+                        AUTH + DeviceKey.PRIVATE_FILE,
+                        new Value.Binary(pair.getPrivate().getEncoded()))
                 .put(CertificateAuthority.FILE, new Value.Binary(CertificateAuthority.generate(databaseId)))
                 .build();
     }
