@@ -133,6 +133,7 @@ public final class WritePath implements Writer {
         try {
             @Nullable Commit commit = store.write(change);
             if (change instanceof Change.Indexing
+                    || change instanceof Change.Feeds
                     || change instanceof Change.Renewal
                     || change instanceof Change.LocalEntries) {
                 return new Outcome.NewState(store.written().acquire());

@@ -10,6 +10,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
@@ -81,6 +82,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
                     Metadata.evictions(snapshot),
                     Recent.NONE,
                     IndexTable.load(snapshot),
+                    FeedSet.load(snapshot),
                     ablation);
             return new Opening(names, image, Metadata.lease(snapshot), isSettled);
         } catch (RuntimeException | Error e) {

@@ -196,6 +196,7 @@ public final class Store implements AutoCloseable {
                         applied.evictions(),
                         recent,
                         applied.indexes(),
+                        applied.feeds(),
                         before.ablation()),
                 systemRows);
         head.moveTo(newest, change);

@@ -47,6 +47,7 @@ class ApplyTest {
             case Change.LocalEntries entries -> entries;
             case Change.Reap reap -> reap;
             case Change.Indexing indexing -> indexing;
+            case Change.Feeds feeds -> feeds;
             case Change.Renewal renewal -> renewal;
         };
     }

@@ -24,6 +24,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.RetainedKeys;
@@ -157,8 +158,8 @@ class CheckTest {
             if (table == Keys.PARTS || table == RetainedKeys.TABLE) {
                 continue; // filled only while a change or an eviction is in flight
             }
-            if (table == Keys.LOCAL_STATE) {
-                continue; // no transaction writes it; see LocalStateTest
+            if (table == Keys.LOCAL_STATE || table == FeedKeys.TABLE) {
+                continue; // empty without keys or feeds; see LocalStateTest and FeedTest
             }
             try (Snapshot snapshot = reopened().snapshot();
                     Cursor cursor = snapshot.scan(new byte[] {table}, new byte[] {(byte) (table + 1)}, false)) {

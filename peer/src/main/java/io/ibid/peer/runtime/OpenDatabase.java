@@ -22,6 +22,7 @@ import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupSources;
 import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
@@ -87,6 +88,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final Mesh mesh;
     private final AttachmentStore attachments;
     private final BlockingLocalState localState;
+    private final FeedStore feeds;
     private final BackupSources backups;
     private final SystemInfo systemInfo;
     private final SupportBundles supportBundles;
@@ -152,6 +154,7 @@ public final class OpenDatabase implements AutoCloseable {
                 new Rights(options.server(), options.directory() == null));
         this.observers = new Observers(database, statements, threads);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
+        this.feeds = new FeedStore(database, loop, calls, this::closedError);
         this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
         this.supportBundles = new SupportBundles(
                 database,
@@ -325,6 +328,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** What this node keeps besides documents, such as API keys. It is durable, in backups, and never synced. */
     public BlockingLocalState localState() {
         return localState;
+    }
+
+    /** The definitions and outboxes of change feeds. A server delivers their events. */
+    public FeedStore feeds() {
+        return feeds;
     }
 
     /** Only its methods for any thread may be called; {@link #revoke} adds one. */

@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -22,6 +23,7 @@ public record Applied(
         Metadata.Identity identity,
         long evictions,
         IndexSet indexes,
+        FeedSet feeds,
         @Nullable List<Touch> touched,
         SortedSet<String> collections,
         boolean evicts,

@@ -54,6 +54,7 @@ public final class Apply {
     private final Batch batch = new Batch();
     private final RecordWriter writer;
     private final int knownActors;
+    private final FeedWriter feeds;
     private final TableWriter tables;
     private final RetainedWriter retained;
     private final PurgeRecords purgeRecords;
@@ -74,7 +75,8 @@ public final class Apply {
         this.knownActors = base.names().actors.size();
         boolean trustsReferences =
                 !(change instanceof Change.Unit unit) || unit.unit().reception().trustsReferences();
-        this.tables = new TableWriter(base, batch, commit, change.node(), actor, trustsReferences);
+        this.feeds = new FeedWriter(base, batch, commit, change.hlc());
+        this.tables = new TableWriter(base, batch, feeds, commit, change.node(), actor, trustsReferences);
         this.retained = new RetainedWriter(base, batch, commit);
         this.purgeRecords = new PurgeRecords(base);
     }
@@ -101,6 +103,7 @@ public final class Apply {
             case Change.LocalEntries entries -> {}
             case Change.Reap reap -> reap(reap);
             case Change.Indexing indexing -> tables.indexes().step(indexing.step());
+            case Change.Feeds step -> feeds.step(step.step());
             case Change.Renewal renewal -> tables.renew(renewal.storeId());
         }
         for (SidePut side : change.sidePuts()) {
@@ -121,6 +124,7 @@ public final class Apply {
                 tables.identity(),
                 tables.evictions(),
                 tables.indexes().indexes(),
+                feeds.finish(tables.identity().storeId()),
                 parts.isEmpty() && !isUnitForgotten ? touched : null,
                 tables.collections(),
                 evicts,

@@ -45,6 +45,7 @@ public sealed interface Change extends Proposal {
             case LocalEntries entries -> false;
             case Reap reap -> false;
             case Indexing indexing -> false;
+            case Feeds feeds -> false;
             case Renewal renewal -> false;
         };
     }
@@ -141,6 +142,20 @@ public sealed interface Change extends Proposal {
 
     /** A step at the indexes of this node alone; not for the log of a server. Makes no commit: no document changes. */
     record Indexing(long hlc, IndexStep step) implements Change {
+
+        @Override
+        public List<SidePut> sidePuts() {
+            return List.of();
+        }
+
+        @Override
+        public NodeEffects node() {
+            return NodeEffects.NONE;
+        }
+    }
+
+    /** A step of the change feeds. Makes no commit, but is published like one. */
+    record Feeds(long hlc, FeedStep step) implements Change {
 
         @Override
         public List<SidePut> sidePuts() {

@@ -41,6 +41,7 @@ final class TableWriter {
 
     private final Image base;
     private final Batch batch;
+    private final FeedWriter feeds;
     private final long commit;
     private final NodeEffects node;
     private final Actor actor;
@@ -54,10 +55,18 @@ final class TableWriter {
     private long evictions;
 
     /** @param trustsReferences whether the references to attachments that the change adds are confirmed */
-    TableWriter(Image base, Batch batch, long commit, NodeEffects node, Actor actor, boolean trustsReferences) {
+    TableWriter(
+            Image base,
+            Batch batch,
+            FeedWriter feeds,
+            long commit,
+            NodeEffects node,
+            Actor actor,
+            boolean trustsReferences) {
         this.trustsReferences = trustsReferences;
         this.base = base;
         this.batch = batch;
+        this.feeds = feeds;
         this.commit = commit;
         this.node = node;
         this.actor = actor;
@@ -118,6 +127,7 @@ final class TableWriter {
         batch.put(Keys.change(collection, commit, id), new ChangeValue(false, origin).encode());
         Record pending = base.pending(key, after);
         indexes.write(key.collection(), id, before, pending);
+        feeds.write(collection, key, before, pending);
         references(collection, key, before, after.mayHaveTokens() ? pending : null);
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());

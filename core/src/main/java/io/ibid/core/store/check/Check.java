@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.LocalStateTable;
@@ -80,6 +81,7 @@ public final class Check {
                 Math.max(1, Metadata.evictions(snapshot)),
                 Recent.NONE,
                 IndexTable.load(snapshot),
+                FeedSet.NONE, // a damaged feed must not hide the other tables from the check
                 Ablation.NONE);
     }
 
@@ -114,6 +116,7 @@ public final class Check {
         table(Keys.TOKENS, "tokens", partners::token);
         table(Keys.ACKNOWLEDGEMENTS, "acknowledgements", partners::acknowledgement);
         table(Keys.LOCAL_STATE, "local state", LocalStateTable::check);
+        FeedCheck.run(this, snapshot);
         MetadataCheck metadata = new MetadataCheck(this, image);
         table(Keys.META, "metadata", metadata::entry);
         metadata.finish(documents.counts(), index.evictions());
@@ -136,7 +139,7 @@ public final class Check {
         }
     }
 
-    private void table(byte letter, String name, BiConsumer<byte[], byte[]> entry) {
+    void table(byte letter, String name, BiConsumer<byte[], byte[]> entry) {
         byte[] prefix = {letter};
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next() && !isFull()) {

@@ -11,9 +11,11 @@ import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
@@ -36,6 +38,7 @@ public final class Rebuild {
     private static final List<Byte> NOT_COPIED = List.of(
             Keys.DOCUMENTS,
             Keys.EVICTED,
+            FeedKeys.TABLE,
             Keys.PARTS,
             RetainedKeys.TABLE,
             Keys.CHAIN,
@@ -130,6 +133,7 @@ public final class Rebuild {
         dictionary(Keys.ACTORS, actor -> actor.length == Actor.LENGTH);
         dictionary(Keys.STORES, store -> store.length == StoreId.LENGTH);
         indexDefinitions();
+        feedDefinitions();
         copyOtherEntries();
         writes.flush();
         long documents;
@@ -197,6 +201,16 @@ public final class Rebuild {
                 writes.batch().put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(number));
             }
         });
+    }
+
+    /** Without their outboxes: each feed begins with {@code requeryRequired}. */
+    private void feedDefinitions() {
+        source.forEach(
+                FeedKeys.prefix(FeedKeys.DEFINITION),
+                (key, value) -> writes.batch()
+                        .put(
+                                FeedKeys.definition(FeedKeys.feedOf(key)),
+                                FeedDefinition.decode(value).encode()));
     }
 
     private void copyOtherEntries() {

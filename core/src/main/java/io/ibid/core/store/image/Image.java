@@ -44,10 +44,12 @@ public record Image(
         long evictions,
         Recent recent,
         IndexSet indexes,
+        FeedSet feeds,
         Ablation ablation) {
 
     public Image withNames(Names other) {
-        return new Image(snapshot, other, head, identity, version, collections, evictions, recent, indexes, ablation);
+        return new Image(
+                snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds, ablation);
     }
 
     /** The number of a collection, 0 when the snapshot has none of that name. */

@@ -34,6 +34,7 @@ public final class Keys {
             ATTACHMENTS,
             DOCUMENTS,
             EVICTED,
+            FeedKeys.TABLE,
             PARTS,
             CHAIN,
             RetainedKeys.TABLE,

@@ -19,6 +19,7 @@ import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.RandomReplicas;
 import io.ibid.core.store.TestStore;
+import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Recent;
@@ -43,7 +44,17 @@ class RecordTest {
         Snapshot none = new MemoryStorage().snapshot();
         Metadata.Identity identity = new Metadata.Identity("test", new byte[33], new StoreId(1, 2), 0);
         Image image = new Image(
-                none, names, Metadata.Head.NONE, identity, 0, 1, 0, Recent.NONE, IndexSet.NONE, Ablation.NONE);
+                none,
+                names,
+                Metadata.Head.NONE,
+                identity,
+                0,
+                1,
+                0,
+                Recent.NONE,
+                IndexSet.NONE,
+                FeedSet.NONE,
+                Ablation.NONE);
         return Record.read(image.names(), image.ablation(), Keys.document(1, KEY.id()), KEY, bytes);
     }
 

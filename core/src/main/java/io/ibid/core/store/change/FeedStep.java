@@ -1,0 +1,26 @@
+package io.ibid.core.store.change;
+
+import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.Outbox;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A change of the feeds that no change of a document causes. Each step also sweeps some events. Immutable. */
+public sealed interface FeedStep {
+
+    record Create(int feed, FeedDefinition definition, Outbox.@Nullable Backfill backfill) implements FeedStep {}
+
+    /** Replaces the definition, and keeps the outbox. */
+    record Update(int feed, FeedDefinition definition) implements FeedStep {}
+
+    record Delete(int feed) implements FeedStep {}
+
+    /** The sink has all events before the position. */
+    record Acknowledge(int feed, Outbox.Position position) implements FeedStep {}
+
+    /** @param rest null once the backfill has seen all documents */
+    record Backfill(int feed, List<FeedEvent> events, Outbox.@Nullable Backfill rest) implements FeedStep {}
+
+    record Sweep() implements FeedStep {}
+}

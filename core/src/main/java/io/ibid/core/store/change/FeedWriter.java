@@ -1,0 +1,208 @@
+package io.ibid.core.store.change;
+
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.FeedSet;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.FeedKeys;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.FeedThreshold;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the events of change feeds into the batch of the change that causes them: a transactional outbox. Part of {@link Apply}; one instance
+ * per change.
+ *
+ * <p><b>Retention.</b> An event that does not fit replaces all pending ones by one {@code requeryRequired}. That only moves a position. Each
+ * new event then removes at least its own size of old ones, so the events on disk stay within the retention, and no write pays for more than it
+ * adds.
+ *
+ * <p><b>Backfill.</b> A feed with a backfill reports each document as it was at the feed's creation, and then every change. If a document
+ * changes before the scan reaches it, its old value is reported here, and the scan skips it by its commit.
+ */
+final class FeedWriter {
+    private final FeedSet before;
+    private final Batch batch;
+    private final long commit;
+    private final long timeMs;
+    private final StoreId storeId;
+    private final SortedMap<Integer, Outbox> outboxes;
+    private SortedMap<Integer, FeedDefinition> definitions;
+
+    /** The feeds whose {@code requeryRequired} stands for the rest of this commit too. */
+    private final TreeSet<Integer> overflowed = new TreeSet<>();
+
+    FeedWriter(Image base, Batch batch, long commit, long hlc) {
+        this.before = base.feeds();
+        this.batch = batch;
+        this.commit = commit;
+        this.timeMs = HybridClock.milliseconds(hlc);
+        this.storeId = base.identity().storeId();
+        this.definitions = before.definitions();
+        this.outboxes = new TreeMap<>(before.outboxes());
+        if (before.hasGap(base)) {
+            definitions
+                    .keySet()
+                    .forEach(feed -> requireRequery(feed, base.head().commit()));
+        }
+    }
+
+    /** A document takes the place of another; null is nothing. */
+    void write(int collection, DocumentKey key, @Nullable Record old, Record now) {
+        if (definitions.isEmpty()) {
+            return;
+        }
+        String oldValue = null;
+        String newValue = null;
+        for (Map.Entry<Integer, FeedDefinition> entry : definitions.entrySet()) {
+            int feed = entry.getKey();
+            FeedDefinition.Source source = entry.getValue().source();
+            if (!source.covers(key.collection()) || overflowed.contains(feed)) {
+                continue;
+            }
+            String from = null;
+            String to = null;
+            if (old != null && source.selects(old)) {
+                oldValue = oldValue == null ? FeedEvent.valueOf(old) : oldValue;
+                from = oldValue;
+                if (awaitsBackfill(feed, collection, old)) {
+                    record(feed, entry.getValue(), FeedEvent.existing(old, timeMs));
+                }
+            }
+            if (source.selects(now)) {
+                newValue = newValue == null ? FeedEvent.valueOf(now) : newValue;
+                to = newValue;
+            }
+            if (!Objects.equals(from, to) && !overflowed.contains(feed)) {
+                record(feed, entry.getValue(), FeedEvent.changed(commit, key, from, to, timeMs));
+            }
+        }
+    }
+
+    private boolean awaitsBackfill(int feed, int collection, Record record) {
+        Outbox.Backfill backfill = outbox(feed).backfill();
+        return backfill != null
+                && record.commit() <= backfill.commit()
+                && Arrays.compareUnsigned(Keys.document(collection, record.id()), backfill.from()) >= 0;
+    }
+
+    private void record(int feed, FeedDefinition definition, FeedEvent event) {
+        if (outbox(feed).hasRoomFor(event, definition.retentionBytes())) {
+            append(feed, event);
+        } else {
+            overflowed.add(feed);
+            requireRequery(feed, commit);
+        }
+    }
+
+    private void requireRequery(int feed, long upToCommit) {
+        outboxes.put(feed, outbox(feed).cleared());
+        append(feed, FeedEvent.requeryRequired(upToCommit, timeMs));
+    }
+
+    private void append(int feed, FeedEvent event) {
+        Outbox outbox = outbox(feed);
+        batch.put(FeedKeys.event(feed, outbox.next().sequence()), event.encode());
+        outboxes.put(feed, outbox.appended(event));
+        sweep(feed, Math.ceilDiv(event.sizeBytes(), FeedEvent.OVERHEAD_BYTES));
+    }
+
+    /** Removes up to so many delivered or dropped events, and returns how many. */
+    private long sweep(int feed, long eventsMax) {
+        Outbox outbox = outbox(feed);
+        long events = Math.min(eventsMax, outbox.garbageEvents());
+        if (events > 0) {
+            for (long i = 0; i < events; i++) {
+                batch.removeOnce(FeedKeys.event(feed, outbox.swept() + i));
+            }
+            outboxes.put(feed, outbox.sweptBy(events));
+        }
+        return events;
+    }
+
+    private Outbox outbox(int feed) {
+        return Objects.requireNonNull(outboxes.get(feed), "a feed has no outbox");
+    }
+
+    void step(FeedStep step) {
+        switch (step) {
+            case FeedStep.Create create -> {
+                define(create.feed(), create.definition());
+                outboxes.put(create.feed(), Outbox.EMPTY.withBackfill(create.backfill()));
+            }
+            case FeedStep.Update update -> define(update.feed(), update.definition());
+            case FeedStep.Delete(int feed) -> {
+                definitions = new TreeMap<>(definitions);
+                definitions.remove(feed);
+                batch.remove(FeedKeys.definition(feed));
+                outboxes.put(feed, outbox(feed).cleared());
+            }
+            case FeedStep.Acknowledge(int feed, Outbox.Position position) ->
+                outboxes.put(feed, outbox(feed).acknowledged(position));
+            case FeedStep.Backfill backfill -> {
+                backfill.events().forEach(event -> append(backfill.feed(), event));
+                outboxes.put(backfill.feed(), outbox(backfill.feed()).withBackfill(backfill.rest()));
+            }
+            case FeedStep.Sweep sweep -> {}
+        }
+        sweepAll();
+    }
+
+    private void define(int feed, FeedDefinition definition) {
+        definitions = new TreeMap<>(definitions);
+        definitions.put(feed, definition);
+        batch.put(FeedKeys.definition(feed), definition.encode());
+    }
+
+    private void sweepAll() {
+        long left = FeedThreshold.FEED_SWEEP_EVENTS.cap(
+                outboxes.values().stream().mapToLong(Outbox::garbageEvents).sum());
+        for (int feed : List.copyOf(outboxes.keySet())) {
+            left -= sweep(feed, left);
+            if (!definitions.containsKey(feed) && outbox(feed).garbageEvents() == 0) {
+                outboxes.remove(feed);
+                batch.remove(FeedKeys.outbox(feed));
+            }
+        }
+    }
+
+    /**
+     * Writes the positions and the stamp, and returns the feeds behind the change.
+     *
+     * @param storeIdNow differs from the earlier one if the change renews the store
+     */
+    @SuppressWarnings("ReferenceEquality") // an outbox that has not changed is the same object
+    FeedSet finish(StoreId storeIdNow) {
+        if (outboxes.isEmpty() && before.outboxes().isEmpty()) {
+            return before;
+        }
+        if (!storeIdNow.equals(storeId)) {
+            definitions.keySet().forEach(feed -> requireRequery(feed, commit));
+        }
+        outboxes.forEach((feed, outbox) -> {
+            if (outbox != before.outboxes().get(feed)) {
+                batch.put(FeedKeys.outbox(feed), outbox.encode());
+            }
+        });
+        FeedSet.Stamp stamp = definitions.isEmpty() ? null : new FeedSet.Stamp(storeIdNow, commit);
+        if (stamp != null && !stamp.equals(before.stamp())) {
+            batch.put(FeedKeys.prefix(FeedKeys.STAMP), stamp.encode());
+        } else if (stamp == null && before.stamp() != null) {
+            batch.remove(FeedKeys.prefix(FeedKeys.STAMP));
+        }
+        return new FeedSet(definitions, outboxes, stamp);
+    }
+}

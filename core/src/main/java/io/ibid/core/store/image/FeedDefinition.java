@@ -1,0 +1,130 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.syntax.Notation;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change feed selects, and where its events go. Immutable.
+ *
+ * @param retentionBytes the size that its undelivered events may reach
+ * @param sink opaque to the store; may hold secrets
+ */
+public record FeedDefinition(String name, Source source, long retentionBytes, long createdMs, Value.Struct sink) {
+
+    /** The documents that a feed follows. */
+    public static final class Source {
+        private final @Nullable String collection;
+        private final @Nullable String condition;
+        private final boolean hideHusks;
+        private final @Nullable SubscriptionQuery query;
+
+        /**
+         * @param collection null: all collections of users
+         * @param condition DQL, as in a subscription; null: all documents
+         * @throws IbidException {@code validation/invalid} with the cause alone; the caller names the feed
+         */
+        public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) {
+            this.collection = collection;
+            this.condition = condition;
+            this.hideHusks = hideHusks;
+            if (collection == null && condition != null) {
+                throw new IbidException(ErrorCode.VALIDATION, "a condition needs a collection");
+            }
+            if (collection != null && (collection.isEmpty() || collection.startsWith("system:"))) {
+                throw new IbidException(ErrorCode.VALIDATION, "\"" + collection + "\" is not a stored collection");
+            }
+            this.query = collection == null || condition == null ? null : compile(collection, condition);
+        }
+
+        private static SubscriptionQuery compile(String collection, String condition) {
+            StringBuilder select = new StringBuilder("SELECT * FROM ");
+            Notation.name(select, collection);
+            try {
+                SubscriptionQuery query = SubscriptionQuery.prepare(
+                        select + " WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
+                Parser.parseExpression(condition); // rejects further clauses, such as LIMIT
+                return query;
+            } catch (QueryException e) {
+                throw new IbidException(ErrorCode.VALIDATION, "the condition is invalid: " + e.bareText(), e);
+            }
+        }
+
+        public @Nullable String collection() {
+            return collection;
+        }
+
+        public @Nullable String condition() {
+            return condition;
+        }
+
+        public boolean covers(String name) {
+            return collection == null ? DocumentKey.isOfUsers(name) : collection.equals(name);
+        }
+
+        /** Whether a document of a covered collection is visible and meets the condition. */
+        public boolean selects(Record record) {
+            return record.isVisible(hideHusks) && (query == null || query.matches(record.row(query.typing())));
+        }
+    }
+
+    public FeedDefinition withSink(Value.Struct other) {
+        return new FeedDefinition(name, source, retentionBytes, createdMs, other);
+    }
+
+    public byte[] encode() {
+        return new ByteWriter(256)
+                .text(name)
+                .text(source.collection == null ? "" : source.collection)
+                .text(source.condition == null ? "" : source.condition)
+                .varint(source.hideHusks ? 1 : 0)
+                .varint(retentionBytes)
+                .varint(createdMs)
+                .bytes(Cbor.encode(sink))
+                .toByteArray();
+    }
+
+    /** @throws MalformedException unless {@link #encode} wrote the bytes */
+    public static FeedDefinition decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        String name = in.text();
+        Source source = decodeSource(in);
+        long retentionBytes = in.varint();
+        long createdMs = in.varint();
+        if (!(Cbor.read(in) instanceof Value.Struct sink)) {
+            throw new MalformedException("the sink of the feed " + name + " is not an object");
+        }
+        in.expectEnd();
+        return new FeedDefinition(name, source, retentionBytes, createdMs, sink);
+    }
+
+    private static Source decodeSource(ByteReader in) {
+        String collection = in.text();
+        String condition = in.text();
+        boolean hideHusks = in.varint(1) == 1;
+        try {
+            return new Source(
+                    collection.isEmpty() ? null : collection, condition.isEmpty() ? null : condition, hideHusks);
+        } catch (IbidException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Leaves out the sink. */
+    @Override
+    public String toString() {
+        return "feed " + name;
+    }
+}

@@ -1,0 +1,83 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Json;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One event of a change feed, in the form in which it is stored and delivered (docs/feeds.md). Immutable.
+ *
+ * @param timeMs when it entered the outbox
+ * @param key names the document, as JSON in UTF-8; empty for {@code requeryRequired}, which concerns all documents
+ * @param json the event in UTF-8
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record FeedEvent(long timeMs, byte[] key, byte[] json) {
+
+    /** What an event counts for besides its key and its JSON. No event is smaller. */
+    public static final int OVERHEAD_BYTES = 64;
+
+    /** A document as events show it. */
+    public static String valueOf(Record record) {
+        StringBuilder json = new StringBuilder();
+        record.row().appendJson(json);
+        return json.toString();
+    }
+
+    /** The event of a backfill: the document as it is, under the commit that last changed it. */
+    public static FeedEvent existing(Record record, long timeMs) {
+        return changed(record.commit(), record.key(), null, valueOf(record), timeMs);
+    }
+
+    /** @param oldValue see {@link #valueOf}; null if the feed did not select the document. Likewise {@code newValue}, but not both */
+    public static FeedEvent changed(
+            long commit, DocumentKey document, @Nullable String oldValue, @Nullable String newValue, long timeMs) {
+        StringBuilder collection = new StringBuilder("\"collection\":");
+        Json.appendText(collection, document.collection());
+        String change = newValue == null
+                ? "\"remove\",\"value\":" + oldValue
+                : (oldValue == null ? "\"upsert\"" : "\"update\"") + ",\"oldValue\":" + oldValue + ",\"newValue\":"
+                        + newValue;
+        return new FeedEvent(
+                timeMs,
+                utf8("{" + collection + ",\"_id\":" + Json.write(document.id().value()) + "}"),
+                utf8("{\"txnId\":" + commit + ",\"type\":\"documentChanged\"," + collection + ",\"change\":{\"method\":"
+                        + change + "}}"));
+    }
+
+    /** Tells the consumer that events up to this commit are missing. */
+    public static FeedEvent requeryRequired(long commit, long timeMs) {
+        return new FeedEvent(
+                timeMs, new byte[0], utf8("{\"txnId\":" + commit + ",\"type\":\"requeryRequired\",\"documents\":[]}"));
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public boolean isRequeryRequired() {
+        return key.length == 0;
+    }
+
+    /** What it counts for against a feed's retention. */
+    public long sizeBytes() {
+        return (long) OVERHEAD_BYTES + key.length + json.length;
+    }
+
+    public byte[] encode() {
+        return new ByteWriter(16 + key.length + json.length)
+                .varint(timeMs)
+                .blob(key)
+                .bytes(json)
+                .toByteArray();
+    }
+
+    public static FeedEvent decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        return new FeedEvent(in.varint(), in.blob(), in.bytes(in.remaining()));
+    }
+}

@@ -1,0 +1,41 @@
+package io.ibid.core.store.record;
+
+import io.ibid.core.value.ByteWriter;
+
+/** The keys of the table of change feeds (docs/storage.md): the table's letter, the kind, then the feed's number. Stateless. */
+public final class FeedKeys {
+    public static final byte TABLE = 'F';
+
+    public static final byte STAMP = 0;
+    public static final byte DEFINITION = 1;
+    public static final byte OUTBOX = 2;
+    public static final byte EVENT = 3;
+
+    private FeedKeys() {}
+
+    /** What all keys of a kind begin with. The stamp has no more than this. */
+    public static byte[] prefix(byte kind) {
+        return new byte[] {TABLE, kind};
+    }
+
+    public static byte[] definition(int feed) {
+        return start(DEFINITION, feed).toByteArray();
+    }
+
+    public static byte[] outbox(int feed) {
+        return start(OUTBOX, feed).toByteArray();
+    }
+
+    public static byte[] event(int feed, long sequence) {
+        return start(EVENT, feed).fixed64(sequence).toByteArray();
+    }
+
+    /** The feed's number in a key of any kind but the stamp. */
+    public static int feedOf(byte[] key) {
+        return Keys.reader(key).skip(1).fixed32();
+    }
+
+    private static ByteWriter start(byte kind, int feed) {
+        return new ByteWriter(16).u8(TABLE).u8(kind).fixed32(feed);
+    }
+}

@@ -1,0 +1,147 @@
+package io.ibid.peer.runtime.feed;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.FeedWork;
+import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.store.image.FeedSet;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.read.Published;
+import io.ibid.peer.runtime.thread.InFlight;
+import io.ibid.peer.runtime.thread.Loop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The definitions and outboxes of a database's change feeds. Reads see only what is durable, and a write returns once it is durable. A write
+ * that is interrupted may still take effect. Any thread but the loop's.
+ */
+public final class FeedStore {
+    private final Database database;
+    private final Loop loop;
+    private final InFlight calls;
+    private final Supplier<IbidException> closed;
+
+    /** Numbers are not reused while the database is open, so a late step of a deleted feed cannot reach a new one. */
+    private final AtomicInteger lastNumber;
+
+    /** Loop only. */
+    private boolean isSweeping;
+
+    public FeedStore(Database database, Loop loop, InFlight calls, Supplier<IbidException> closed) {
+        this.database = database;
+        this.loop = loop;
+        this.calls = calls;
+        this.closed = closed;
+        FeedSet feeds = feeds();
+        this.lastNumber = new AtomicInteger(
+                feeds.outboxes().isEmpty() ? 0 : feeds.outboxes().lastKey());
+    }
+
+    public FeedSet feeds() {
+        return read(Image::feeds);
+    }
+
+    /** See {@link FeedSet#hasGap}; {@link #sweep} closes the gap. */
+    public boolean hasGap() {
+        return read(image -> image.feeds().hasGap(image));
+    }
+
+    /** See {@link FeedSet#read}. */
+    public FeedSet.Events events(int feed, Outbox.Position from) {
+        return read(image -> image.feeds().read(image.snapshot(), feed, from));
+    }
+
+    /** See {@link FeedSet#oldestMs}. */
+    public long oldestMs(int feed) {
+        return read(image -> image.feeds().oldestMs(image.snapshot(), feed));
+    }
+
+    private <T> T read(Function<Image, T> reading) {
+        calls.enter(closed);
+        try (Published published = database.published()) {
+            return reading.apply(published.image());
+        } finally {
+            calls.exit();
+        }
+    }
+
+    /** Returns the new feed's number; see {@link FeedWork#create}. */
+    public int create(FeedDefinition definition, boolean backfills) throws InterruptedException {
+        int feed = lastNumber.incrementAndGet();
+        write(head -> FeedWork.create(head, feed, definition, backfills));
+        return feed;
+    }
+
+    public void update(int feed, FeedDefinition definition) throws InterruptedException {
+        write(head -> FeedWork.update(head, feed, definition));
+    }
+
+    public void delete(int feed) throws InterruptedException {
+        write(head -> FeedWork.delete(head, feed));
+    }
+
+    /** Notes that the sink has all events before the position. */
+    public void acknowledge(int feed, Outbox.Position position) throws InterruptedException {
+        write(head -> FeedWork.acknowledge(head, feed, position));
+    }
+
+    /** See {@link FeedWork#backfill}. */
+    public void backfill(int feed) throws InterruptedException {
+        write(head -> FeedWork.backfill(head, feed));
+    }
+
+    /** See {@link FeedWork#sweep}. */
+    public void sweep() throws InterruptedException {
+        write(FeedWork::sweep);
+    }
+
+    private void write(Decision decision) throws InterruptedException {
+        calls.enter(closed);
+        try {
+            CompletableFuture<Boolean> durable = new CompletableFuture<>();
+            loop.execute(() -> database.writer().submit(decision, decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    durable.completeExceptionally(cause);
+                } else {
+                    durable.complete(true);
+                    continueSweeping();
+                }
+            }));
+            durable.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
+        } finally {
+            calls.exit();
+        }
+    }
+
+    /** Any thread. Removes what deleted feeds and overflows have left, in the background. Writes nothing if there is nothing to remove. */
+    public void sweepInBackground() {
+        loop.execute(this::continueSweeping);
+    }
+
+    /** Loop. A step fails only if the storage has failed or is closing, which the write path reports. The next opening continues. */
+    private void continueSweeping() {
+        if (isSweeping || calls.isClosed()) {
+            return;
+        }
+        try (Published published = database.published()) {
+            isSweeping = published.image().feeds().hasGarbage();
+        }
+        if (isSweeping) {
+            database.writer().submit(FeedWork::sweep, decided -> {
+                isSweeping = false;
+                if (!(decided instanceof Decided.Failed)) {
+                    continueSweeping();
+                }
+            });
+        }
+    }
+}
