@@ -2,6 +2,13 @@ package io.ibid.core.store;
 
 import static io.ibid.core.threshold.DiskThreshold.BACKUP_SCAN_BYTES;
 
+import java.util.TreeMap;
+import java.util.Optional;
+import java.util.NavigableMap;
+import java.util.Map;
+import io.ibid.core.value.Value;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -39,6 +46,8 @@ public final class Checkpoint {
     private final Snapshot tables;
     private final Snapshot contents;
     private final long commit;
+    /** Entries that take the place of stored ones; an empty one leaves its key out. */
+    private final NavigableMap<byte[], Optional<byte[]>> replacements = new TreeMap<>(Arrays::compareUnsigned);
 
     /**
      * @param tables a durable state between two commits
@@ -59,8 +68,46 @@ public final class Checkpoint {
         return commit;
     }
 
+    /** Gives one namespace of the local state these values in place of the stored ones. The store itself does not change. */
+    public void replaceLocalState(String namespace, Map<String, Value> values) {
+        for (String name : LocalStateTable.list(tables, namespace).keySet()) {
+            replacements.put(LocalStateTable.put(namespace, name, null).key(), Optional.empty());
+        }
+        values.forEach((name, value) -> {
+            SidePut put = LocalStateTable.put(namespace, name, value);
+            replacements.put(put.key(), Optional.ofNullable(put.value()).map(this::row));
+        });
+    }
+
+    /** Visits every entry of any snapshot as it is, in the order of their keys. */
+    public static <E extends Exception> void forEachRawEntry(Snapshot snapshot, EntryVisitor<E> visitor) throws E {
+        scan(snapshot, new byte[0], null, visitor);
+    }
+
     /** Visits all entries in the order of their keys. Attachments that are only partly fetched are left out. */
     public <E extends Exception> void forEachEntry(EntryVisitor<E> visitor) throws E {
+        NavigableMap<byte[], Optional<byte[]>> pending = new TreeMap<>(replacements);
+        forEachStoredEntry((byte[] key, byte[] value) -> {
+            if (!pending.isEmpty()) {
+                drain(pending.headMap(key, false), visitor);
+            }
+            if (!pending.containsKey(key)) {
+                visitor.visit(key, value);
+            }
+        });
+        drain(pending, visitor);
+    }
+
+    private static <E extends Exception> void drain(
+            NavigableMap<byte[], Optional<byte[]>> entries, EntryVisitor<E> visitor) throws E {
+        for (var entry = entries.pollFirstEntry(); entry != null; entry = entries.pollFirstEntry()) {
+            if (entry.getValue().isPresent()) {
+                visitor.visit(entry.getKey(), entry.getValue().get());
+            }
+        }
+    }
+
+    private <E extends Exception> void forEachStoredEntry(EntryVisitor<E> visitor) throws E {
         byte[] firstContent = Keys.attachments(Keys.BLOB_HEAD);
         scan(tables, new byte[0], firstContent, visitor);
         scan(contents, firstContent, Keys.attachments(Keys.BLOB_PRESENT), (byte[] key, byte[] value) -> {
@@ -103,10 +150,11 @@ public final class Checkpoint {
         if (in.varint() <= commit) {
             return row;
         }
-        return new ByteWriter(row.length)
-                .varint(commit)
-                .bytes(in.bytes(in.remaining()))
-                .toByteArray();
+        return row(in.bytes(in.remaining()));
+    }
+
+    private byte[] row(byte[] value) {
+        return new ByteWriter(value.length + 8).varint(commit).bytes(value).toByteArray();
     }
 
     /** Takes a new cursor now and then, because an open one keeps the storage from deleting the files that it has compacted. */

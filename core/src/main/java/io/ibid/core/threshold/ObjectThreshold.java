@@ -10,9 +10,6 @@ public enum ObjectThreshold implements Threshold {
     /** A request to S3 fails after this time, with its body and its response. */
     S3_REQUEST_MS(Range.limit(30_000)),
 
-    /** A server downloads this many missing attachments before it takes a new snapshot to find more. */
-    MIRROR_BATCH_FILES(Range.tunable(10_000, 1, 3)),
-
     /** A leader remembers this many attachments that it has deleted. A later leader collects the objects of any others. */
     RELEASED_ATTACHMENTS(Range.limit(10_000));
 

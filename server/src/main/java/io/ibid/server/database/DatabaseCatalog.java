@@ -1,5 +1,11 @@
 package io.ibid.server.database;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.LocalState;
@@ -18,7 +24,7 @@ import java.util.Set;
  * database's local state. It records a creation or a drop before the folder changes, so that the next start completes what a crash
  * interrupted. No folder that is not on the list is ever opened or deleted. The caller serializes calls.
  */
-final class DatabaseCatalog {
+public final class DatabaseCatalog {
     private static final String LISTED = "databases";
     private static final String DROPPED = "dropped_databases";
     /** The entry of a database whose folder may not exist yet. */
@@ -32,6 +38,20 @@ final class DatabaseCatalog {
     DatabaseCatalog(OpenDatabase main) {
         this.main = main;
         this.state = main.localState();
+    }
+
+    /** The further databases that a main database's store lists. */
+    public static Set<String> listedIn(Snapshot main) {
+        return LocalStateTable.list(main, LISTED).keySet();
+    }
+
+    /** Makes a backup's main database list its other databases. A cluster keeps no list in a store, and a restored server needs one. */
+    public static void listInBackup(BackupSource main, List<BackupSource> all) {
+        Map<String, Value> listed = new TreeMap<>();
+        all.forEach(source -> listed.put(source.databaseId(), CREATED));
+        listed.remove(main.databaseId());
+        main.checkpoint().replaceLocalState(LISTED, listed);
+        main.checkpoint().replaceLocalState(DROPPED, Map.of());
     }
 
     Set<String> listed() {

@@ -69,8 +69,22 @@ public final class BlobTable {
         return value == null ? null : Corruption.read(key, () -> Head.decode(new ByteReader(value)));
     }
 
+    /** Whether a state has all of a content. */
+    public static boolean isWhole(Snapshot snapshot, AttachmentId id) {
+        byte[] key = Keys.attachment(Keys.BLOB_HEAD, id);
+        byte[] value = snapshot.get(key);
+        return value != null && Corruption.read(key, () -> Head.decode(behindCommit(value))).isWhole();
+    }
+
     /** The contents behind one of them, in the order of their ids, at most so many; null: from the first. */
     public List<Entry> heads(@Nullable AttachmentId after, int max) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            return heads(snapshot, after, max);
+        }
+    }
+
+    /** As {@link #heads(AttachmentId, int)}, in a given state. */
+    public static List<Entry> heads(Snapshot snapshot, @Nullable AttachmentId after, int max) {
         List<Entry> entries = new ArrayList<>();
         byte[] prefix = Keys.attachments(Keys.BLOB_HEAD);
         byte[] from = after == null
@@ -79,8 +93,7 @@ public final class BlobTable {
                         .bytes(Keys.attachment(Keys.BLOB_HEAD, after))
                         .u8(0)
                         .toByteArray();
-        try (Snapshot snapshot = storage.snapshot();
-                Cursor cursor = snapshot.scan(from, Keys.after(prefix), false)) {
+        try (Cursor cursor = snapshot.scan(from, Keys.after(prefix), false)) {
             while (entries.size() < max && cursor.next()) {
                 byte[] key = cursor.key();
                 byte[] value = cursor.value();

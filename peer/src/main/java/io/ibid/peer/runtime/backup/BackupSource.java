@@ -15,15 +15,35 @@ import java.util.Deque;
 
 /** One database at one moment, held for a backup: its store and its attachments stay as they are until this is closed. */
 public final class BackupSource implements AutoCloseable {
-    private final DatabaseDirectory directory;
+    private final String databaseId;
+    private final Path folder;
+    private final Blobs blobs;
     private final Checkpoint checkpoint;
     private final Deque<Runnable> releases;
 
     /** @param releases what {@link #close} runs, first to last */
     BackupSource(DatabaseDirectory directory, Checkpoint checkpoint, Deque<Runnable> releases) {
-        this.directory = directory;
+        this(directory.identity().databaseId(), directory.path(), directory.blobs(), checkpoint, releases);
+    }
+
+    private BackupSource(String databaseId, Path folder, Blobs blobs, Checkpoint checkpoint, Deque<Runnable> releases) {
+        this.databaseId = databaseId;
+        this.folder = folder;
+        this.blobs = blobs;
         this.checkpoint = checkpoint;
         this.releases = releases;
+    }
+
+    /**
+     * A store that this process has open without a database on it, as a follower in a cluster has.
+     *
+     * @param folder holds the database's keys
+     * @param snapshot a state between two commits; closed with the source
+     */
+    public static BackupSource ofSnapshot(String databaseId, Path folder, Blobs blobs, Snapshot snapshot) {
+        Deque<Runnable> releases = new ArrayDeque<>();
+        releases.push(snapshot::close);
+        return new BackupSource(databaseId, folder, blobs, new Checkpoint(snapshot, snapshot), releases);
     }
 
     /**
@@ -49,20 +69,20 @@ public final class BackupSource implements AutoCloseable {
         }
     }
 
-    String databaseId() {
-        return directory.identity().databaseId();
+    public String databaseId() {
+        return databaseId;
     }
 
-    Checkpoint checkpoint() {
+    public Checkpoint checkpoint() {
         return checkpoint;
     }
 
     Blobs blobs() {
-        return directory.blobs();
+        return blobs;
     }
 
     Path authFolder() {
-        return directory.path().resolve(BackupFormat.AUTH_FOLDER);
+        return folder.resolve(BackupFormat.AUTH_FOLDER);
     }
 
     /** Any thread; idempotent. A backup that still reads the source fails with {@code store/closed}. */

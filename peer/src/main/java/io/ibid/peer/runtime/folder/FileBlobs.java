@@ -21,16 +21,23 @@ import org.jspecify.annotations.Nullable;
  * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put together in any order,
  * {@code NUMBER.part} while it is written from its beginning. Any thread.
  */
-final class FileBlobs implements Blobs {
+public final class FileBlobs implements Blobs {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
 
+    /** Shared, because a replica downloads into the folder of a database that may be open. */
+    private static final AtomicLong PARTS = new AtomicLong();
+
     private final Path directory;
-    private final AtomicLong parts = new AtomicLong();
 
     /** @param directory created at the first write */
     FileBlobs(Path directory) {
         this.directory = directory;
+    }
+
+    /** The files in a database's folder, which this process has locked. */
+    public static Blobs inDatabase(Path folder) {
+        return new FileBlobs(folder.resolve("ditto_attachments"));
     }
 
     private Path file(String name) {
@@ -47,7 +54,7 @@ final class FileBlobs implements Blobs {
     @Override
     public Writing append() {
         FileTree.create(directory);
-        Path part = directory.resolve(parts.incrementAndGet() + ".part");
+        Path part = directory.resolve(PARTS.incrementAndGet() + ".part");
         try {
             return new FileWriting(
                     part,
@@ -136,7 +143,7 @@ final class FileBlobs implements Blobs {
                         ? isPartial.test(name.substring(0, name.length() - PARTIAL.length()))
                         : NAME.matcher(name).matches() && isFinished.test(name);
                 if (!isKept && Files.isRegularFile(file)) {
-                    Files.delete(file);
+                    Files.deleteIfExists(file);
                 }
             }
         } catch (IOException e) {

@@ -1,0 +1,101 @@
+package io.ibid.cluster.objects;
+
+import io.ibid.cluster.replica.ConfirmedSnapshot;
+import io.ibid.cluster.replica.Replica;
+import io.ibid.cluster.replica.ReplicaStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's housekeeping for one database: when a checkpoint is due, it writes one, prunes the older ones, trims the log and collects
+ * attachments. Each step is safe if this server was deposed meanwhile. One run at a time.
+ */
+final class Checkpointer implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
+
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** However short the interval, a large database spends at most a fifth of its time on checkpoints. */
+    private static final int REST_PER_WORK = 4;
+
+    private final String databaseId;
+    private final Replica replica;
+    private final Checkpoints checkpoints;
+    private final SharedAttachments attachments;
+    private final Duration interval;
+    private final LongConsumer trimBefore;
+
+    /** The term for which the two fields below are valid. */
+    private long term = -1;
+    /** The offset of the newest checkpoint, or -1. */
+    private long coveredOffset;
+
+    private long dueNanos;
+
+    /** @param trimBefore deletes the log's records below an offset */
+    Checkpointer(
+            String databaseId,
+            Replica replica,
+            Checkpoints checkpoints,
+            SharedAttachments attachments,
+            Duration interval,
+            LongConsumer trimBefore) {
+        this.databaseId = databaseId;
+        this.replica = replica;
+        this.checkpoints = checkpoints;
+        this.attachments = attachments;
+        this.interval = interval;
+        this.trimBefore = trimBefore;
+    }
+
+    @Override
+    public void run() {
+        ReplicaStatus status = replica.status();
+        if (status.state() != ReplicaStatus.State.LEADING) {
+            return;
+        }
+        if (status.term() != term) {
+            resumeSchedule();
+            term = status.term();
+        }
+        if (status.offset() > coveredOffset && System.nanoTime() - dueNanos >= 0) {
+            SharedAttachments.Releases releases = attachments.releases();
+            try (ConfirmedSnapshot state = replica.confirmedSnapshot(SNAPSHOT_TIMEOUT)) {
+                if (state.term() != ConfirmedSnapshot.NOT_LEADING) {
+                    checkpoint(state, releases);
+                }
+            }
+        }
+    }
+
+    /** Continues the previous leader's schedule, so that frequent restarts neither prevent checkpoints nor multiply them. */
+    private void resumeSchedule() {
+        List<CheckpointName> existing = checkpoints.list();
+        coveredOffset = -1;
+        dueNanos = System.nanoTime();
+        if (!existing.isEmpty()) {
+            long ageMs = System.currentTimeMillis() - existing.getFirst().createdAtMs();
+            coveredOffset = existing.getFirst().offset();
+            dueNanos += interval.minusMillis(Math.clamp(ageMs, 0, interval.toMillis()))
+                    .toNanos();
+        }
+    }
+
+    private void checkpoint(ConfirmedSnapshot state, SharedAttachments.Releases releases) {
+        long start = System.nanoTime();
+        long bytes = checkpoints.write(CheckpointName.create(state.offset()), state.snapshot());
+        LOG.info("Wrote a checkpoint of the database {} at offset {}: {} bytes", databaseId, state.offset(), bytes);
+        try {
+            // A replica that restarts reads its last record again, to detect a log that was replaced.
+            checkpoints.prune().ifPresent(needed -> trimBefore.accept(Math.max(0, needed - 1)));
+            attachments.collectGarbage(state.snapshot(), state.term(), releases);
+            coveredOffset = state.offset();
+        } finally {
+            long end = System.nanoTime();
+            dueNanos = end + Math.max(interval.toNanos(), REST_PER_WORK * (end - start));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.ibid.cluster.objects;
+
+import io.ibid.cluster.replica.ConfirmedSnapshot;
+import io.ibid.cluster.replica.Replica;
+import io.ibid.cluster.replica.ReplicaObjects;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.FileBlobs;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The checkpoints and attachments of one database, for its replica on this server. Thread-safe. */
+public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
+    private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration BACKUP_RETRY = Duration.ofMillis(100);
+
+    private final ClusterObjects cluster;
+    private final String databaseId;
+    private final String topic;
+    private final Path folder;
+    private final Checkpoints checkpoints;
+    private final SharedAttachments attachments;
+    private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Replica replica;
+
+    DatabaseObjects(ClusterObjects cluster, String databaseId, String topic, Path folder) {
+        this.cluster = cluster;
+        this.databaseId = databaseId;
+        this.topic = topic;
+        this.folder = folder;
+        this.checkpoints = new Checkpoints(cluster.store(), topic);
+        this.attachments = new SharedAttachments(cluster.store(), topic);
+    }
+
+    /** Starts to download attachments, and to write checkpoints whenever the replica leads. Call it once. */
+    public void start(Replica opened) {
+        replica = opened;
+        if (cluster.store().isConfigured()) {
+            Checkpointer checkpointer = new Checkpointer(
+                    databaseId,
+                    opened,
+                    checkpoints,
+                    attachments,
+                    cluster.checkpointInterval(),
+                    offset -> cluster.trim(topic, offset));
+            tasks.add(new PeriodicTask(
+                    cluster.checkpointThreads(), "complete a checkpoint of the database " + databaseId, checkpointer));
+            tasks.add(new PeriodicTask(
+                    cluster.transferThreads(),
+                    "download the attachments of the database " + databaseId,
+                    new AttachmentMirror(opened, attachments, FileBlobs.inDatabase(folder))));
+        }
+    }
+
+    public String databaseId() {
+        return databaseId;
+    }
+
+    @Override
+    public Blobs blobs(long term, Blobs local) {
+        return new SharedBlobs(attachments, local, term);
+    }
+
+    @Override
+    public List<StoredCheckpoint> checkpoints() {
+        if (!cluster.store().exists()) {
+            return List.of();
+        }
+        return checkpoints.list().stream()
+                .<StoredCheckpoint>map(name -> new Stored(checkpoints, name))
+                .toList();
+    }
+
+    private record Stored(Checkpoints checkpoints, CheckpointName name) implements StoredCheckpoint {
+        @Override
+        public long offset() {
+            return name.offset();
+        }
+
+        @Override
+        public void readInto(Storage empty) {
+            checkpoints.readInto(name, empty);
+        }
+    }
+
+    /**
+     * The local replica, leading or not, with every write that any server had acknowledged before this call.
+     *
+     * @throws IbidException {@code cluster/unavailable} if it does not get there in time
+     */
+    BackupSource backupSource() {
+        Replica started = replica;
+        long deadline = System.nanoTime() + BACKUP_TIMEOUT.toNanos();
+        while (started != null && System.nanoTime() - deadline < 0) {
+            ConfirmedSnapshot state = started.confirmedSnapshot(BACKUP_TIMEOUT);
+            try {
+                // No leader may have created the store yet, or one may be writing a large commit.
+                if (Metadata.checkFormat(state.snapshot()) && Metadata.applying(state.snapshot()) == null) {
+                    Blobs blobs = blobs(state.term(), FileBlobs.inDatabase(folder));
+                    return BackupSource.ofSnapshot(databaseId, folder, blobs, state.snapshot());
+                }
+            } catch (RuntimeException e) {
+                state.close();
+                throw e;
+            }
+            state.close();
+            LockSupport.parkNanos(BACKUP_RETRY.toNanos());
+        }
+        throw new IbidException(
+                ErrorCode.CLUSTER_UNAVAILABLE,
+                "cannot back up the database " + databaseId + ": it is starting, or writing a large commit; try again");
+    }
+
+    /** Stops the background work, and waits until it has ended. Call it before the replica closes. Idempotent. */
+    @Override
+    public void close() {
+        tasks.forEach(PeriodicTask::close);
+    }
+}

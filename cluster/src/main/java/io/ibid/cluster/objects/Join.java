@@ -1,0 +1,149 @@
+package io.ibid.cluster.objects;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.database.DatabaseCatalog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the databases of a single server, or of a restored backup, into a cluster. They keep their store ids and keys, so devices resume.
+ *
+ * <p>Each store is copied into a new topic, and the cluster is told of the topics only when all are complete. So no replica ever sees a part of
+ * a database, and until then a failure leaves the folders those of a single server. The next start resumes from each {@link JoinProgress}.
+ */
+public final class Join {
+    private static final Logger LOG = LoggerFactory.getLogger(Join.class);
+
+    /** The cluster's list of databases. */
+    public interface Cluster {
+        /** The topic of the database with this id, ignoring case; null if there is none. */
+        @Nullable
+        String topicOf(String databaseId);
+
+        /** Creates an empty topic with a new name, which no database has yet. */
+        String createTopic(String databaseId);
+
+        /** Has no effect if there is no such topic. */
+        void deleteTopic(String topic);
+
+        /**
+         * Creates the database, with its log in the topic and the keys in the folder, which the caller has locked.
+         *
+         * @return false if the id is taken
+         */
+        boolean publish(String databaseId, String topic, Path folder);
+    }
+
+    private Join() {}
+
+    /**
+     * Joins the main database and those that it lists, unless the folder is empty or a replica already. Call it before any replica opens.
+     *
+     * @throws IbidException {@code io/already-exists} if the cluster has one of the ids
+     */
+    public static void run(DatabaseOptions main, ClusterObjects objects, Cluster cluster) {
+        Path mainFolder = folderOf(main);
+        List<JoiningFolder> folders = new ArrayList<>();
+        if (ReplicaFolder.isStandalone(mainFolder) || JoinProgress.isIn(mainFolder)) {
+            folders.add(new JoiningFolder(main, objects, cluster));
+        }
+        for (String id : furtherDatabases(main, cluster)) {
+            folders.add(new JoiningFolder(main.sibling(id), objects, cluster));
+        }
+        try {
+            join(folders);
+        } catch (IbidException e) {
+            if (e.code() == ErrorCode.IO_ALREADY_EXISTS) {
+                // Once the main database has joined, only their progress files say that the others are to follow.
+                boolean hasBegun = !ReplicaFolder.isStandalone(mainFolder);
+                folders.stream().filter(folder -> !hasBegun || folder.isIdTaken()).forEach(folder -> abandon(folder, e));
+            }
+            throw e;
+        }
+    }
+
+    private static void join(List<JoiningFolder> folders) {
+        requireFreeIds(folders);
+        for (JoiningFolder folder : folders) {
+            if (!folder.isPublished()) {
+                folder.ship();
+            }
+        }
+        requireFreeIds(folders);
+        folders.forEach(JoiningFolder::publish);
+    }
+
+    private static void requireFreeIds(List<JoiningFolder> folders) {
+        for (JoiningFolder folder : folders) {
+            if (folder.isIdTaken()) {
+                throw folder.idTaken();
+            }
+        }
+    }
+
+    private static void abandon(JoiningFolder folder, IbidException refusal) {
+        try {
+            folder.abandon();
+        } catch (IbidException e) {
+            refusal.addSuppressed(e);
+        }
+    }
+
+    private static Set<String> furtherDatabases(DatabaseOptions main, Cluster cluster) {
+        Set<String> listed = ReplicaFolder.isStandalone(folderOf(main)) ? listedIn(main) : Set.of();
+        Set<String> joining = new LinkedHashSet<>();
+        for (Path folder : siblings(folderOf(main))) {
+            String id = folder.getFileName().toString();
+            if (JoinProgress.isIn(folder) || (listed.contains(id) && ReplicaFolder.isStandalone(folder))) {
+                joining.add(id);
+            } else if (ReplicaFolder.isStandalone(folder) && cluster.topicOf(id) == null) {
+                LOG.warn("{} holds a database that is not in the cluster; it joins with --database {}", folder, id);
+            }
+        }
+        for (String id : listed) {
+            if (!joining.contains(id) && cluster.topicOf(id) == null) {
+                LOG.warn("The database {} does not join the cluster: {} has no store", id, folderOf(main.sibling(id)));
+            }
+        }
+        return joining;
+    }
+
+    private static Set<String> listedIn(DatabaseOptions main) {
+        try (DatabaseDirectory directory = new DatabaseDirectory(main);
+                Snapshot snapshot = directory.durable().snapshot()) {
+            return DatabaseCatalog.listedIn(snapshot);
+        }
+    }
+
+    private static List<Path> siblings(Path folder) {
+        Path data = folder.getParent();
+        if (data == null || !Files.isDirectory(data)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(data)) {
+            return entries.filter(entry -> !entry.equals(folder)).sorted().toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read " + data + ": " + e, e);
+        }
+    }
+
+    private static Path folderOf(DatabaseOptions options) {
+        return Objects.requireNonNull(options.directory()).toAbsolutePath().normalize();
+    }
+}

@@ -1,0 +1,79 @@
+package io.ibid.cluster.objects;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a task four times a second on a shared executor, with exponential backoff after failures. Thread-safe. */
+final class PeriodicTask implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
+
+    private static final Duration PERIOD = Duration.ofMillis(250);
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
+    private final String description;
+    private final Runnable task;
+    private final Future<?> schedule;
+
+    /** Held while the task runs. It guards the two fields below. */
+    private final ReentrantLock running = new ReentrantLock();
+
+    private long notBeforeNanos = System.nanoTime();
+    private Duration backoff = FIRST_BACKOFF;
+    private volatile boolean closed;
+
+    /** @param description completes "Cannot ..." */
+    PeriodicTask(ScheduledExecutorService executor, String description, Runnable task) {
+        this.description = description;
+        this.task = task;
+        this.schedule = executor.scheduleWithFixedDelay(this::tick, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        running.lock();
+        try {
+            if (!closed && System.nanoTime() - notBeforeNanos >= 0) {
+                Duration pause = attempt();
+                notBeforeNanos = System.nanoTime() + pause.toNanos();
+            }
+        } finally {
+            running.unlock();
+        }
+    }
+
+    /** Returns the backoff. */
+    private Duration attempt() {
+        try {
+            task.run();
+            backoff = FIRST_BACKOFF;
+            return Duration.ZERO;
+        } catch (IbidException e) {
+            if (closed || e.code() == ErrorCode.STORE_CLOSED) {
+                LOG.debug("Cannot {}: {}", description, e.getMessage());
+            } else {
+                LOG.warn("Cannot {}, and will try again: {}", description, e.getMessage());
+            }
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("Cannot {}, and will try again", description, e);
+        }
+        Duration pause = backoff;
+        backoff = Duration.ofMillis(Math.min(2 * pause.toMillis(), MAX_BACKOFF.toMillis()));
+        return pause;
+    }
+
+    /** Interrupts the task, and waits until it has ended. */
+    @Override
+    public void close() {
+        closed = true;
+        schedule.cancel(true);
+        running.lock();
+        running.unlock();
+    }
+}

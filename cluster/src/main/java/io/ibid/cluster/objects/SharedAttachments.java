@@ -1,0 +1,157 @@
+package io.ibid.cluster.objects;
+
+import static io.ibid.core.threshold.ObjectThreshold.RELEASED_ATTACHMENTS;
+
+import io.ibid.cluster.objects.store.SealedFiles;
+import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.record.AttachmentId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The attachment contents of one database in the object store. Thread-safe.
+ *
+ * <p>Each upload is a file of its own, {@code ID/TERM-NUMBER}, and a leader uploads a content before it writes the content's row. So if a
+ * confirmed state of term T has no row for a content, no later row can depend on an upload of an earlier term. Only such uploads are deleted,
+ * and those that the leader of T has itself released. However long a deposed leader was paused, it cannot delete what a successor needs.
+ */
+final class SharedAttachments {
+    /** Earlier than the term of every leader. */
+    static final long IMPORT_TERM = 0;
+
+    private static final Pattern UPLOAD_NAME = Pattern.compile("([A-Za-z0-9_-]+)/(\\d{1,18})-(\\d{1,18})");
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    private final SharedStore store;
+    private final String prefix;
+    private final AtomicLong uploads = new AtomicLong();
+
+    /** For each content that a leader here has deleted, how many uploads had begun by then. */
+    private final Map<Release, Long> released = new ConcurrentHashMap<>();
+
+    private record Release(String content, long term) {}
+
+    /** The contents that had been released at one moment. */
+    record Releases(Map<Release, Long> lastUploads) {}
+
+    SharedAttachments(SharedStore store, String topic) {
+        this.store = store;
+        this.prefix = store.prefix(topic) + "attachments/";
+    }
+
+    /** @throws IbidException with the code, if this server has no object store */
+    void requireStore(ErrorCode code) {
+        if (!store.isConfigured()) {
+            throw new IbidException(
+                    code,
+                    "a cluster keeps attachments of more than " + BlobTable.CONTENT_BYTES_MAX
+                            + " bytes in its object store; start the servers with --object-store");
+        }
+    }
+
+    /**
+     * Copies a finished local file into the object store.
+     *
+     * @throws IbidException {@code store/corrupt} if the file is missing, or is not the content that its name says
+     */
+    void upload(Blobs local, String content, long term) {
+        requireStore(ErrorCode.VALIDATION);
+        SealedFiles.Output out = store.files().create(prefix + content + "/" + term + "-" + uploads.incrementAndGet());
+        ContentDigest digest = new ContentDigest();
+        try (Blobs.Reading file = local.open(content)) {
+            byte[] block = new byte[BLOCK_BYTES];
+            for (long at = 0, count = BLOCK_BYTES; file != null && count == BLOCK_BYTES; at += count) {
+                count = file.read(at, block, 0, BLOCK_BYTES);
+                digest.update(Arrays.copyOf(block, (int) count));
+                out.write(block, 0, (int) count);
+            }
+        }
+        if (!digest.finish().toString().equals(content)) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT, "the file of the attachment " + content + " is damaged or missing");
+        }
+        out.finish();
+    }
+
+    /**
+     * Copies a content from the object store into a local file.
+     *
+     * @return false if the object store has no finished upload of it
+     * @throws IbidException {@code store/corrupt} if every upload is damaged
+     */
+    boolean download(Blobs local, String content) {
+        SealedFiles files = store.files();
+        IbidException damage = null;
+        for (String upload : files.list(prefix + content + "/")) {
+            try {
+                copy(files.open(upload), local, content);
+                return true;
+            } catch (IbidException e) {
+                if (e.code() != ErrorCode.STORE_CORRUPT) {
+                    throw e;
+                }
+                damage = e;
+            }
+        }
+        if (damage != null) {
+            throw damage;
+        }
+        return false;
+    }
+
+    private static void copy(InputStream upload, Blobs local, String content) {
+        try (upload;
+                Blobs.Writing file = local.append()) {
+            byte[] block = new byte[BLOCK_BYTES];
+            for (int count = upload.read(block); count >= 0; count = upload.read(block)) {
+                file.write(block, 0, count);
+            }
+            file.finish(content);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot download the attachment " + content + ": " + e, e);
+        }
+    }
+
+    /** The leader of a term has removed a content's row, although the log may yet refuse that. */
+    void release(String content, long term) {
+        if (!RELEASED_ATTACHMENTS.isReachedBy(released.size())) {
+            released.put(new Release(content, term), uploads.get());
+        }
+    }
+
+    Releases releases() {
+        return new Releases(new HashMap<>(released));
+    }
+
+    /**
+     * Deletes the uploads that no row will ever need.
+     *
+     * @param confirmed a state that the log has confirmed, taken while this server led in {@code term}
+     * @param releases taken before that state
+     */
+    void collectGarbage(Snapshot confirmed, long term, Releases releases) {
+        store.files().deleteIf(prefix, upload -> {
+            Matcher name = UPLOAD_NAME.matcher(upload.substring(prefix.length()));
+            AttachmentId id = name.matches() ? AttachmentId.parse(name.group(1)) : null;
+            if (id == null || BlobTable.isWhole(confirmed, id)) {
+                return false;
+            }
+            long uploadTerm = Long.parseLong(name.group(2));
+            long lastReleased = releases.lastUploads().getOrDefault(new Release(name.group(1), term), 0L);
+            return uploadTerm < term || (uploadTerm == term && Long.parseLong(name.group(3)) <= lastReleased);
+        });
+        releases.lastUploads().forEach(released::remove);
+    }
+}
