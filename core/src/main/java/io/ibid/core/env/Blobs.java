@@ -59,7 +59,7 @@ public interface Blobs {
         /** Makes what was written durable. */
         void sync();
 
-        /** Makes it durable as a finished file, and closes it. */
+        /** Makes it durable as a finished file, and closes it. Reads still work, during this call and after it. */
         void finish();
 
         /** Keeps what is there for the next time. Idempotent. */

@@ -220,6 +220,7 @@ public final class FileBlobs implements Blobs {
     private final class FilePartial implements Partial {
         private final String name;
         private final FileChannel channel;
+        private volatile boolean isFinished;
 
         FilePartial(String name, FileChannel channel) {
             this.name = name;
@@ -249,7 +250,12 @@ public final class FileBlobs implements Blobs {
             try {
                 return FileBlobs.read(channel, position, into, at, length);
             } catch (IOException e) {
-                throw failure("Cannot read " + partialFile(name), e);
+                try (Reading finished = isFinished ? open(name) : null) {
+                    if (finished == null) {
+                        throw failure("Cannot read " + partialFile(name), e);
+                    }
+                    return finished.read(position, into, at, length);
+                }
             }
         }
 
@@ -265,11 +271,14 @@ public final class FileBlobs implements Blobs {
         @Override
         public void finish() {
             sync();
-            close();
             try {
+                // The channel closes last, so that a concurrent read always finds one of the two.
                 DurableFile.move(partialFile(name), file(name));
+                isFinished = true;
             } catch (IOException e) {
                 throw failure("Cannot finish the blob " + name, e);
+            } finally {
+                close();
             }
         }
 
