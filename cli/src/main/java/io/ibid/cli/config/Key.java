@@ -64,8 +64,10 @@ record Key(OptionSpec option) {
                 .build();
     }
 
-    boolean isPath() {
-        return option.auxiliaryTypes()[0] == Path.class || option.paramLabel().matches("(\\w+=)?(FILE|DIR)");
+    boolean isPath(String value) {
+        return option.auxiliaryTypes()[0] == Path.class
+                || option.paramLabel().matches("(\\w+=)?(FILE|DIR)")
+                || (option.paramLabel().equals("DIR|URL") && !value.isBlank() && !value.contains(":/"));
     }
 
     boolean isRepeatable() {

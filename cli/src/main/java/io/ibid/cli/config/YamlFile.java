@@ -169,7 +169,7 @@ final class YamlFile {
     }
 
     private Setting setting(Key key, String text, Node node) {
-        return new Setting(key, key.isPath() ? resolve(key, text, node) : text, place(node.getStartMark()));
+        return new Setting(key, key.isPath(text) ? resolve(key, text, node) : text, place(node.getStartMark()));
     }
 
     /** Makes a path relative to this file. In {@code NAME=FILE}, the path follows the name. */

@@ -135,7 +135,7 @@ final class JoiningFolder {
         withStore(storage -> {
             try (Snapshot snapshot = storage.snapshot()) {
                 String place = place(snapshot);
-                if (!place.equals(shipped.place()) && !Residence.CLUSTER.isAt(place)) {
+                if (!place.equals(shipped.place()) && !place.equals(Residence.CLUSTER.mark())) {
                     throw refusal("it was changed after it had been copied into the cluster");
                 }
             }

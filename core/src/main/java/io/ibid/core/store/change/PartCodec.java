@@ -17,7 +17,7 @@ public final class PartCodec {
     private PartCodec() {}
 
     /** Encodes the operations, and takes them out of the batch so that their memory is free. */
-    static byte[] write(Batch part) {
+    public static byte[] write(Batch part) {
         ByteWriter out = new ByteWriter(Math.toIntExact(part.weight()));
         for (Batch.Operation operation : part.take()) {
             switch (operation) {
