@@ -20,8 +20,8 @@ public final class ClusterBackup {
      */
     public static List<BackupSource> sources(String mainId, Collection<DatabaseObjects> databases) {
         List<DatabaseObjects> ordered = databases.stream()
-                .sorted(Comparator.comparing(
-                                (DatabaseObjects database) -> !database.databaseId().equals(mainId))
+                .sorted(Comparator.comparing((DatabaseObjects database) ->
+                                !database.databaseId().equals(mainId))
                         .thenComparing(DatabaseObjects::databaseId))
                 .toList();
         if (ordered.isEmpty() || !ordered.getFirst().databaseId().equals(mainId)) {

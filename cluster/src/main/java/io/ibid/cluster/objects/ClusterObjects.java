@@ -84,6 +84,11 @@ public final class ClusterObjects implements AutoCloseable {
         return new DatabaseObjects(this, databaseId, topic, folder);
     }
 
+    /** Where this server has the object store, without secrets; null if it has none. */
+    public @Nullable String location() {
+        return store.location();
+    }
+
     /** Deletes the objects of a dropped database in the background. Idempotent, so a later call completes what a failure left undone. */
     public void drop(String topic) {
         if (store.isConfigured()) {

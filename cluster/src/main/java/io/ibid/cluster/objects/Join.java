@@ -72,7 +72,9 @@ public final class Join {
             if (e.code() == ErrorCode.IO_ALREADY_EXISTS) {
                 // Once the main database has joined, only their progress files say that the others are to follow.
                 boolean hasBegun = !ReplicaFolder.isStandalone(mainFolder);
-                folders.stream().filter(folder -> !hasBegun || folder.isIdTaken()).forEach(folder -> abandon(folder, e));
+                folders.stream()
+                        .filter(folder -> !hasBegun || folder.isIdTaken())
+                        .forEach(folder -> abandon(folder, e));
             }
             throw e;
         }

@@ -93,7 +93,8 @@ final class JoiningFolder {
         Checkpoint contents = new Checkpoint(snapshot, snapshot);
         if (!objects.store().isConfigured()) {
             contents.forEachFile((attachment, length) -> {
-                throw refusal("it has large attachments, which a cluster keeps in its object store; add --object-store");
+                throw refusal(
+                        "it has large attachments, which a cluster keeps in its object store; add --object-store");
             });
         }
         LOG.info("Copying the database {} from {} into the cluster", id(), path);

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ final class PeriodicTask implements AutoCloseable {
     private final Future<?> schedule;
 
     /** Held while the task runs. It guards the two fields below. */
-    private final ReentrantLock running = new ReentrantLock();
+    private final Object running = new Object();
 
     private long notBeforeNanos = System.nanoTime();
     private Duration backoff = FIRST_BACKOFF;
@@ -37,14 +36,11 @@ final class PeriodicTask implements AutoCloseable {
     }
 
     private void tick() {
-        running.lock();
-        try {
+        synchronized (running) {
             if (!closed && System.nanoTime() - notBeforeNanos >= 0) {
                 Duration pause = attempt();
                 notBeforeNanos = System.nanoTime() + pause.toNanos();
             }
-        } finally {
-            running.unlock();
         }
     }
 
@@ -73,7 +69,8 @@ final class PeriodicTask implements AutoCloseable {
     public void close() {
         closed = true;
         schedule.cancel(true);
-        running.lock();
-        running.unlock();
+        synchronized (running) {
+            LOG.trace("No longer trying to {}", description);
+        }
     }
 }

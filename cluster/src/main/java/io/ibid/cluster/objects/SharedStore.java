@@ -64,6 +64,11 @@ final class SharedStore {
         return store != null;
     }
 
+    @Nullable
+    String location() {
+        return store == null ? null : store.location();
+    }
+
     /** Whether any server of the cluster was given one. */
     boolean exists() {
         return store != null || agreement.get(AGREED_NAME) != null;

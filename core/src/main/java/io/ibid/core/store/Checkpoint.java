@@ -2,24 +2,24 @@ package io.ibid.core.store;
 
 import static io.ibid.core.threshold.DiskThreshold.BACKUP_SCAN_BYTES;
 
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.NavigableMap;
-import java.util.Map;
-import io.ibid.core.value.Value;
-import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,23 +1,23 @@
 package io.ibid.server.database;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import io.ibid.peer.runtime.backup.BackupSource;
-import io.ibid.core.store.image.LocalStateTable;
-import io.ibid.core.storage.Snapshot;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.server.http.Failure;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The durable list of a server's further databases, and their folders, which lie beside the main database's. The list is in the main

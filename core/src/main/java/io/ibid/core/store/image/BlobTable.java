@@ -73,7 +73,8 @@ public final class BlobTable {
     public static boolean isWhole(Snapshot snapshot, AttachmentId id) {
         byte[] key = Keys.attachment(Keys.BLOB_HEAD, id);
         byte[] value = snapshot.get(key);
-        return value != null && Corruption.read(key, () -> Head.decode(behindCommit(value))).isWhole();
+        return value != null
+                && Corruption.read(key, () -> Head.decode(behindCommit(value))).isWhole();
     }
 
     /** The contents behind one of them, in the order of their ids, at most so many; null: from the first. */
