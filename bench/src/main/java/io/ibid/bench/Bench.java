@@ -1,5 +1,6 @@
 package io.ibid.bench;
 
+import io.ibid.bench.cluster.ClusterBenchmarks;
 import io.ibid.bench.cold.ColdBenchmarks;
 import io.ibid.bench.observers.ObserversBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
@@ -67,6 +68,7 @@ public final class Bench {
         rows.addAll(SdkBenchmarks.all());
         rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
+        rows.addAll(ClusterBenchmarks.all());
         return List.copyOf(rows);
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.demo.ClusterDemo;
 import io.ibid.cli.demo.Demo;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
@@ -8,10 +9,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code ./ibid demo}: a server and small peers that sync real documents. */
 @Command(
@@ -21,7 +25,7 @@ import picocli.CommandLine.Option;
             "Then print a link that opens the console, and stay until Ctrl-C."
         },
         footerHeading = "%nExample:%n",
-        footer = "  ./ibid demo --once")
+        footer = {"  ./ibid demo --once", "  ./ibid demo --cluster"})
 final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--once",
@@ -42,8 +46,26 @@ final class DemoCommand implements Callable<Integer> {
             description = "Where the server listens for HTTP. Default: a free port of 127.0.0.1.")
     private String http = "127.0.0.1:0";
 
+    @Option(
+            names = "--cluster",
+            description =
+                    "Run three Kafka brokers and three servers instead, kill the leader under load, and check every write.")
+    private boolean cluster;
+
+    @Spec
+    private CommandSpec spec;
+
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+        if (cluster) {
+            for (String option : List.of("--peers", "--http")) {
+                if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                    throw CommandFailure.usage(option + " cannot be used with --cluster");
+                }
+            }
+            ClusterDemo.run(temporaryDirectory(), Console.stdout(), once ? null : DemoCommand::stayForEver);
+            return 0;
+        }
         if (peers < 3 || peers > Demo.peersMax()) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 3 to " + Demo.peersMax());
         }

@@ -3,8 +3,8 @@ package io.ibid.cli;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.cluster.local.Broker;
+import io.ibid.cluster.local.ClusterFailure;
 import io.ibid.cluster.local.KafkaJars;
-import io.ibid.cluster.local.LaunchException;
 import io.ibid.cluster.local.LocalKafka;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -79,7 +79,7 @@ final class KafkaCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try {
             return tool.isEmpty() ? runBrokers() : runTool();
-        } catch (LaunchException e) {
+        } catch (ClusterFailure e) {
             if (stopping.getCount() == 0) {
                 return 0; // a signal ended the brokers while they started
             }

@@ -44,6 +44,7 @@ class MainTest {
                         "export",
                         "import",
                         "install",
+                        "kafka",
                         "keygen",
                         "keys",
                         "package",

@@ -17,12 +17,15 @@ import java.util.stream.LongStream;
 import javax.net.SocketFactory;
 
 /** A closed loop of 32 clients: each sends its next request when it has the previous response. Measures requests per second. */
-final class Load implements Rounds.Side {
+public final class Load implements Rounds.Side {
+    /** The key that clients send over HTTP. */
+    public static final String API_KEY = BenchServer.SECRET;
+
     static final int CLIENTS = 32;
 
     /** Confined to one thread. */
     @FunctionalInterface
-    interface Client extends Closeable {
+    public interface Client extends Closeable {
         /** @param number unique among the requests of this load */
         void request(long number) throws IOException, InterruptedException;
 
@@ -31,7 +34,7 @@ final class Load implements Rounds.Side {
     }
 
     @FunctionalInterface
-    interface ClientFactory {
+    public interface ClientFactory {
         Client open() throws IOException;
     }
 
@@ -44,13 +47,13 @@ final class Load implements Rounds.Side {
     /** One for each turn, including those of the warm-up. */
     private final List<Latency> latencies = new ArrayList<>();
 
-    Load(Duration turn, ClientFactory clients) {
+    public Load(Duration turn, ClientFactory clients) {
         this.turn = turn;
         this.clients = clients;
     }
 
     /** Each client posts statements on a connection of its own, and fails if a response lacks the expected text. */
-    static Load overHttp(Duration turn, int port, LongFunction<String> bodies, String expected) {
+    public static Load overHttp(Duration turn, int port, LongFunction<String> bodies, String expected) {
         return new Load(turn, () -> new Client() {
             private final HttpConnection connection = new HttpConnection(SocketFactory.getDefault(), port);
 
@@ -100,12 +103,12 @@ final class Load implements Rounds.Side {
         return sortedNs[(int) (sortedNs.length * fraction)] / 1e6;
     }
 
-    long requests() {
+    public long requests() {
         return requests.get();
     }
 
     /** The lines {@code -p50} and {@code -p99}, over the last so many turns. */
-    List<Measurement> latencyBeside(Load reference, String row, String referenceName, int turns) {
+    public List<Measurement> latencyBeside(Load reference, String row, String referenceName, int turns) {
         return List.of(
                 latencyBeside(reference, row + "-p50", referenceName, turns, Latency::p50Ms),
                 latencyBeside(reference, row + "-p99", referenceName, turns, Latency::p99Ms));

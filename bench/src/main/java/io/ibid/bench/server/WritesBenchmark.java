@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /** Single inserts over HTTP. The references append the same bodies to a {@link GroupCommit}: directly, and behind bare Helidon. */
-record WritesBenchmark(String name, Duration turn) implements Benchmark {
+public record WritesBenchmark(String name, Duration turn) implements Benchmark {
     private static final double GOAL = 0.5;
     private static final int TEMPLATES = 1_000;
-    private static final String ONE_ID = "\"mutatedDocumentIds\":[\"";
+
+    /** Part of the response to an insert. */
+    public static final String ONE_ID = "\"mutatedDocumentIds\":[\"";
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
@@ -45,7 +47,7 @@ record WritesBenchmark(String name, Duration turn) implements Benchmark {
     }
 
     /** Each body has a random id that ends in the request's number. */
-    private static LongFunction<String> insertBodies() {
+    public static LongFunction<String> insertBodies() {
         List<Document> templates = new Documents(1).next(TEMPLATES);
         return number -> {
             Document template = templates.get((int) (number % TEMPLATES));

@@ -110,7 +110,7 @@ public final class Broker extends ChildProcess {
         long deadline = System.nanoTime() + PORT_TIMEOUT.toNanos();
         while (!Ports.isFree(port)) {
             if (System.nanoTime() - deadline > 0) {
-                throw new LaunchException(this + " cannot listen on " + Ports.HOST + ":" + port
+                throw new ClusterFailure(this + " cannot listen on " + Ports.HOST + ":" + port
                         + "; end the program that uses the port, or change the port in "
                         + folder.resolveSibling(KafkaLayout.FILE));
             }

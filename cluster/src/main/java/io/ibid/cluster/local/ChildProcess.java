@@ -67,15 +67,17 @@ public abstract class ChildProcess {
             return;
         }
         try {
-            Process started = new ProcessBuilder(prepare())
+            ProcessBuilder builder = new ProcessBuilder(prepare())
                     .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                    .start();
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            // The user's variables configure the user's own server, not these processes.
+            builder.environment().keySet().removeIf(variable -> variable.startsWith("IBID_"));
+            Process started = builder.start();
             process = started;
             paused = false;
             launched(started.pid());
         } catch (IOException e) {
-            throw new LaunchException("cannot start " + name, e);
+            throw new ClusterFailure("cannot start " + name, e);
         }
     }
 
@@ -155,7 +157,7 @@ public abstract class ChildProcess {
                 throw failure("did not take SIG" + signal);
             }
         } catch (IOException e) {
-            throw new LaunchException("cannot send SIG" + signal + " to " + name, e);
+            throw new ClusterFailure("cannot send SIG" + signal + " to " + name, e);
         }
     }
 
@@ -167,11 +169,11 @@ public abstract class ChildProcess {
         return current;
     }
 
-    private LaunchException failure(String what) {
+    private ClusterFailure failure(String what) {
         List<String> lines = lines(log).stream()
                 .filter(line -> !line.isBlank() && !Character.isWhitespace(line.charAt(0)))
                 .toList();
-        return new LaunchException(
+        return new ClusterFailure(
                 name + " " + what + (lines.isEmpty() ? "" : ": " + lines.getLast()) + "; its log is " + log);
     }
 
@@ -198,7 +200,7 @@ public abstract class ChildProcess {
                     .lines()
                     .toList();
         } catch (IOException e) {
-            throw new LaunchException("cannot read " + file, e);
+            throw new ClusterFailure("cannot read " + file, e);
         }
     }
 
@@ -206,7 +208,7 @@ public abstract class ChildProcess {
         try {
             Thread.sleep(millis);
         } catch (InterruptedException e) {
-            throw LaunchException.interrupted(awaited);
+            throw ClusterFailure.interrupted(awaited);
         }
     }
 }

@@ -45,7 +45,7 @@ public record KafkaJars(String classPath) {
                     return cached;
                 }
             }
-            Path maven = maven().orElseThrow(() -> new LaunchException(
+            Path maven = maven().orElseThrow(() -> new ClusterFailure(
                     "fetching Kafka's brokers needs Maven, and mvn is not on the PATH; install it, or "
                             + WITHOUT_MAVEN));
             notices.accept("fetching Apache Kafka " + VERSION + " with Maven, about 45 MB on first use");
@@ -53,7 +53,7 @@ public record KafkaJars(String classPath) {
             fetched.remember(cache, notices);
             return fetched;
         } catch (IOException e) {
-            throw new LaunchException("cannot fetch Kafka's jars", e);
+            throw new ClusterFailure("cannot fetch Kafka's jars", e);
         }
     }
 
@@ -62,7 +62,7 @@ public record KafkaJars(String classPath) {
         Path libraries = home.toAbsolutePath().resolve("libs");
         String[] names = libraries.toFile().list();
         if (names == null || Stream.of(names).noneMatch(name -> name.startsWith("kafka_"))) {
-            throw new LaunchException(
+            throw new ClusterFailure(
                     "IBID_KAFKA_HOME is " + home + ", which has no libs/kafka_*.jar; " + WITHOUT_MAVEN);
         }
         return new KafkaJars(libraries + File.separator + "*");
@@ -125,7 +125,7 @@ public record KafkaJars(String classPath) {
                         .filter(line -> line.contains("ERROR"))
                         .findFirst()
                         .orElse("no error message");
-                throw new LaunchException("Maven could not fetch Kafka " + VERSION + " (" + cause
+                throw new ClusterFailure("Maven could not fetch Kafka " + VERSION + " (" + cause
                         + "); check the network, or " + WITHOUT_MAVEN);
             }
             return new KafkaJars(Files.readString(project.resolve("classpath")).strip());
@@ -157,7 +157,7 @@ public record KafkaJars(String classPath) {
             properties.load(Objects.requireNonNull(in));
             return Objects.requireNonNull(properties.getProperty("version")).strip();
         } catch (IOException e) {
-            throw new LaunchException("cannot read the version of Kafka's client", e);
+            throw new ClusterFailure("cannot read the version of Kafka's client", e);
         }
     }
 

@@ -45,7 +45,7 @@ record KafkaLayout(String clusterId, List<Integer> ports, List<Integer> controll
             }
             return layout;
         } catch (RuntimeException e) {
-            throw new LaunchException(file + " is damaged", e);
+            throw new ClusterFailure(file + " is damaged", e);
         }
     }
 

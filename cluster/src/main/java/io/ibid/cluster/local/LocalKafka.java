@@ -1,5 +1,6 @@
 package io.ibid.cluster.local;
 
+import io.ibid.cluster.KafkaSettings;
 import io.ibid.peer.runtime.folder.FileTree;
 import java.io.File;
 import java.io.IOException;
@@ -9,9 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Kafka brokers on loopback, each in a JVM of its own. Started again on the same folder, they have the same ports and data. */
@@ -44,7 +49,7 @@ public final class LocalKafka implements AutoCloseable {
             }));
             return kafka.start();
         } catch (IOException e) {
-            throw new LaunchException("cannot create a temporary folder", e);
+            throw new ClusterFailure("cannot create a temporary folder", e);
         }
     }
 
@@ -73,7 +78,7 @@ public final class LocalKafka implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new LaunchException("cannot use " + root + " for Kafka", e);
+            throw new ClusterFailure("cannot use " + root + " for Kafka", e);
         }
     }
 
@@ -99,6 +104,25 @@ public final class LocalKafka implements AutoCloseable {
         return brokers;
     }
 
+    /** Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an error. */
+    public List<String> underReplicatedPartitions() {
+        try (Admin admin = Admin.create(KafkaSettings.of(bootstrap()).admin("local"))) {
+            Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get();
+            return admin.describeTopics(topics).allTopicNames().get().values().stream()
+                    .flatMap(topic -> topic.partitions().stream()
+                            .filter(partition -> partition.isr().size()
+                                    < partition.replicas().size())
+                            .map(partition -> topic.name() + "-" + partition.partition()))
+                    .toList();
+        } catch (ExecutionException e) {
+            return List.of(String.valueOf(e.getCause()));
+        } catch (InterruptedException e) {
+            throw ClusterFailure.interrupted("the brokers");
+        }
+    }
+
     /** Sends SIGKILL to all brokers. {@link #start()} brings them back. */
     public void kill() {
         brokers.forEach(Broker::kill);
@@ -113,24 +137,24 @@ public final class LocalKafka implements AutoCloseable {
                 Files.deleteIfExists(broker.folder().resolve("pid"));
             }
         } catch (IOException e) {
-            throw new LaunchException("cannot release the folder of the brokers", e);
+            throw new ClusterFailure("cannot release the folder of the brokers", e);
         }
     }
 
     private static void requireUsable(Path root) throws IOException {
         if (root.toString().contains(",") || root.toString().contains(File.pathSeparator)) {
-            throw new LaunchException("Kafka cannot use " + root + ", because the path contains ',' or '"
+            throw new ClusterFailure("Kafka cannot use " + root + ", because the path contains ',' or '"
                     + File.pathSeparator + "'; choose another folder");
         }
         if (!Files.exists(root) || Files.exists(root.resolve(LOCK)) || Files.exists(root.resolve(KafkaLayout.FILE))) {
             return;
         }
         if (!Files.isDirectory(root)) {
-            throw new LaunchException(root + " is not a folder");
+            throw new ClusterFailure(root + " is not a folder");
         }
         try (Stream<Path> files = Files.list(root)) {
             if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
-                throw new LaunchException(root + " holds other files than Kafka's; choose a new or empty folder");
+                throw new ClusterFailure(root + " holds other files than Kafka's; choose a new or empty folder");
             }
         }
     }
@@ -138,10 +162,10 @@ public final class LocalKafka implements AutoCloseable {
     private static void acquire(FileChannel lock, Path root) throws IOException {
         try {
             if (lock.tryLock() == null) {
-                throw new LaunchException("the brokers of " + root + " run already, in another process");
+                throw new ClusterFailure("the brokers of " + root + " run already, in another process");
             }
         } catch (OverlappingFileLockException e) {
-            throw new LaunchException("the brokers of " + root + " run already");
+            throw new ClusterFailure("the brokers of " + root + " run already");
         }
     }
 
@@ -151,7 +175,7 @@ public final class LocalKafka implements AutoCloseable {
         KafkaLayout layout =
                 Files.exists(file) ? KafkaLayout.read(file) : KafkaLayout.create(brokers == null ? 1 : brokers);
         if (brokers != null && brokers != layout.brokers()) {
-            throw new LaunchException(root + " was created with --brokers " + layout.brokers()
+            throw new ClusterFailure(root + " was created with --brokers " + layout.brokers()
                     + ", and the number cannot change; choose a new folder for " + brokers);
         }
         if (firstPort != null) {

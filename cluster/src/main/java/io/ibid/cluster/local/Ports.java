@@ -30,7 +30,7 @@ final class Ports {
                 return port;
             }
         }
-        throw new LaunchException("found no free port on " + HOST);
+        throw new ClusterFailure("found no free port on " + HOST);
     }
 
     static boolean isFree(int port) {

@@ -3,7 +3,8 @@
  * A server uses nothing of this package.
  *
  * <p>{@link io.ibid.cluster.local.LocalKafka} starts brokers from {@link io.ibid.cluster.local.KafkaJars}, which are never on the class
- * path of this JVM. Each is a {@link io.ibid.cluster.local.ChildProcess} that can be killed, paused and restarted.
+ * path of this JVM. Each is a {@link io.ibid.cluster.local.ChildProcess} that can be killed, paused and restarted. {@link
+ * io.ibid.cluster.local.LocalCluster} does the same for servers, and {@link io.ibid.cluster.local.Clients} put them under load.
  */
 @NullMarked
 package io.ibid.cluster.local;
