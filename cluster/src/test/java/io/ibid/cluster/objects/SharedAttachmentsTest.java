@@ -1,0 +1,208 @@
+package io.ibid.cluster.objects;
+
+import static io.ibid.core.threshold.ObjectThreshold.RELEASED_ATTACHMENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.objects.store.FolderStore;
+import io.ibid.core.attachment.ContentDigest;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.peer.runtime.folder.FileBlobs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SharedAttachmentsTest {
+    private static final byte[] CONTENT = new byte[128 << 10];
+    private static final AttachmentId ID;
+
+    static {
+        new Random(1).nextBytes(CONTENT);
+        ContentDigest digest = new ContentDigest();
+        digest.update(CONTENT);
+        ID = digest.finish();
+    }
+
+    private static final String NAME = ID.toString();
+
+    @TempDir
+    Path folder;
+
+    private SharedStore store;
+
+    @BeforeEach
+    void connect() {
+        store = SharedStore.connect(
+                new FolderStore(folder.resolve("objects")), ClusterKey.random(), new MemoryAgreement());
+    }
+
+    /** A server in one term, with the state that the log has confirmed to it. */
+    private final class Leader {
+        final SharedAttachments attachments = new SharedAttachments(store, "topic");
+        final Storage confirmed = new MemoryStorage();
+        final long term;
+        final Blobs blobs;
+
+        Leader(long term) {
+            this.term = term;
+            this.blobs = new SharedBlobs(attachments, FileBlobs.inDatabase(folder.resolve("server" + term)), term);
+        }
+
+        void upload() {
+            try (Blobs.Writing file = blobs.append()) {
+                file.write(CONTENT, 0, CONTENT.length);
+                file.finish(NAME);
+            }
+        }
+
+        void confirmRow() {
+            SidePut row = BlobTable.head(ID, new BlobTable.Head(CONTENT.length, new byte[32], true));
+            Batch batch = new Batch();
+            batch.put(row.key(), new ByteWriter().varint(0).bytes(row.value()).toByteArray());
+            confirmed.write(batch);
+        }
+
+        void collectGarbage() {
+            SharedAttachments.Releases releases = attachments.releases();
+            try (Snapshot snapshot = confirmed.snapshot()) {
+                attachments.collectGarbage(snapshot, term, releases);
+            }
+        }
+
+        byte[] read() {
+            byte[] read = new byte[CONTENT.length];
+            try (Blobs.Reading file = blobs.open(NAME)) {
+                file.read(0, read, 0, read.length);
+            }
+            return read;
+        }
+    }
+
+    private List<String> uploads() {
+        String prefix = store.prefix("topic") + "attachments/" + NAME + "/";
+        return store.files().list(prefix).stream()
+                .map(upload -> upload.substring(prefix.length()))
+                .toList();
+    }
+
+    @Test
+    void aSuccessorReadsWhatWasUploadedOrFetched() {
+        assertThat(new Leader(1).blobs.open(NAME)).isNull();
+        try (Blobs.Partial fetched = new Leader(1).blobs.partial(NAME)) {
+            fetched.write(0, CONTENT, 0, CONTENT.length);
+            fetched.finish();
+        }
+
+        assertThat(new Leader(2).read()).isEqualTo(CONTENT);
+        assertThat(new Leader(3).blobs.length(NAME)).isEqualTo(CONTENT.length);
+    }
+
+    @Test
+    void aFileWithHolesIsNotFinishedAndNoPartialFileOutlivesItsTerm() {
+        Blobs blobs = new Leader(1).blobs;
+        try (Blobs.Partial fetched = blobs.partial(NAME)) {
+            fetched.write(1000, CONTENT, 1000, CONTENT.length - 1000);
+            assertThatThrownBy(fetched::finish).hasMessageContaining(NAME + " is damaged");
+        }
+        assertThat(uploads()).isEmpty();
+
+        try (Blobs.Partial fetched = blobs.partial(NAME)) {
+            fetched.write(0, CONTENT, 0, 10);
+        }
+        blobs.retain(name -> true, name -> true);
+        try (Blobs.Partial resumed = blobs.partial(NAME)) {
+            assertThat(resumed.length()).isZero();
+        }
+    }
+
+    @Test
+    void aDamagedUploadGivesWayToAnIntactOne() throws IOException {
+        new Leader(1).upload();
+        Files.write(
+                folder.resolve("objects/" + store.prefix("topic") + "attachments/" + NAME + "/1-1/end"), new byte[99]);
+        assertThatThrownBy(new Leader(2)::read).hasMessageContaining("damaged or missing");
+
+        new Leader(3).upload();
+
+        assertThat(new Leader(2).read()).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void aDeposedLeaderCannotCollectWhatItsSuccessorUploaded() {
+        Leader deposed = new Leader(1);
+        deposed.upload();
+        deposed.blobs.delete(NAME);
+        new Leader(2).upload();
+
+        deposed.collectGarbage();
+
+        assertThat(uploads()).containsExactly("2-1");
+    }
+
+    @Test
+    void aRemovalThatTheLogRefusedDeletesNothing() {
+        Leader leader = new Leader(1);
+        leader.upload();
+        leader.confirmRow();
+        leader.blobs.delete(NAME);
+
+        leader.collectGarbage();
+
+        assertThat(leader.read()).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void anUploadWithoutItsRowStaysUntilALaterTerm() {
+        Leader leader = new Leader(1);
+        leader.upload();
+        leader.blobs.delete(NAME);
+        leader.upload();
+
+        leader.collectGarbage();
+        assertThat(uploads()).containsExactly("1-2");
+        new Leader(2).collectGarbage();
+        assertThat(uploads()).isEmpty();
+    }
+
+    @Test
+    void aLeaderRemembersABoundedNumberOfDeletions() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(RELEASED_ATTACHMENTS, 1).install()) {
+            Leader leader = new Leader(1);
+            leader.upload();
+            leader.blobs.delete("another");
+            leader.blobs.delete(NAME);
+            leader.collectGarbage();
+            assertThat(uploads()).hasSize(1);
+
+            leader.blobs.delete(NAME);
+            leader.collectGarbage();
+            assertThat(uploads()).isEmpty();
+        }
+    }
+
+    @Test
+    void withoutAnObjectStoreNoFileIsBegun() {
+        store = SharedStore.connect(null, ClusterKey.random(), new MemoryAgreement());
+        Leader leader = new Leader(1);
+
+        assertThatThrownBy(leader::upload).hasMessageContaining("--object-store");
+        assertThatThrownBy(() -> leader.blobs.partial(NAME)).hasMessageContaining("--object-store");
+        assertThat(folder.resolve("server1")).doesNotExist();
+    }
+}

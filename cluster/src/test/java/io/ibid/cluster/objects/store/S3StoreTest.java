@@ -1,0 +1,154 @@
+package io.ibid.cluster.objects.store;
+
+import static io.ibid.core.threshold.ObjectThreshold.S3_REQUEST_MS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ibid.core.threshold.Tuning;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The responses that a healthy server does not give. {@code SeaweedFsTest} in {@code cli} has a real server. */
+@Tag("slow")
+class S3StoreTest {
+    private record Reply(int status, String body) {}
+
+    private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer server;
+    private S3Store store;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("x-amz-security-token"));
+            Reply reply = replies.remove();
+            exchange.sendResponseHeaders(reply.status(), 0);
+            exchange.getResponseBody().write(reply.body().getBytes(UTF_8));
+            exchange.close();
+        });
+        server.start();
+        store = at(server.getAddress().getPort());
+    }
+
+    private static S3Store at(int port) {
+        return new S3Store(S3Bucket.of("s3://data/ibid", "eu-west-1", "http://127.0.0.1:" + port), "id", "secret", "t");
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+        server.stop(0);
+    }
+
+    private void reply(int status, String body) {
+        replies.add(new Reply(status, body));
+    }
+
+    private static String error(String code) {
+        return "<?xml version=\"1.0\"?><Error><Code>" + code + "</Code><Message>No.</Message></Error>";
+    }
+
+    @Test
+    void onlyAMissingKeyCountsAsAbsent() {
+        reply(404, error("NoSuchKey"));
+        assertThat(store.get("a")).isNull();
+
+        reply(404, error("NoSuchBucket"));
+        assertThatThrownBy(() -> store.get("a")).hasMessageContainingAll("s3://data/ibid/", "404 NoSuchBucket");
+        reply(404, "<html><br>not found</html>");
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("status 404");
+        reply(403, error("AccessDenied"));
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("403 AccessDenied");
+    }
+
+    @Test
+    void aBusyServerIsAskedThreeTimes() {
+        reply(503, error("SlowDown"));
+        reply(500, "");
+        reply(200, "");
+        store.put("a", new byte[10]);
+        assertThat(requests).hasSize(3).containsOnly("PUT /data/ibid/a t");
+
+        for (int i = 0; i < 3; i++) {
+            reply(503, error("SlowDown"));
+        }
+        assertThatThrownBy(() -> store.put("a", new byte[10])).hasMessageContainingAll("cannot write a", "SlowDown");
+    }
+
+    @Test
+    void aListingFollowsItsContinuationToken() {
+        reply(
+                200,
+                "<ListBucketResult><Contents><Key>ibid/d/a</Key></Contents>"
+                        + "<NextContinuationToken>x+/=</NextContinuationToken></ListBucketResult>");
+        reply(200, "<ListBucketResult><Contents><Key>ibid/d/b</Key></Contents></ListBucketResult>");
+        List<String> keys = new ArrayList<>();
+
+        store.list("d/", keys::add);
+
+        assertThat(keys).containsExactly("d/a", "d/b");
+        assertThat(requests.getLast()).contains("continuation-token=x%2B%2F%3D");
+    }
+
+    @Test
+    void anotherKindOfServerIsNotAnEmptyBucket() {
+        reply(200, "<html><body>Welcome</body></html>");
+
+        assertThatThrownBy(() -> store.list("d/", key -> {})).hasMessageContaining("not from an S3 server");
+    }
+
+    @Test
+    void aServerThatStopsReadingFailsTheWrite() throws IOException {
+        try (Tuning.Scope scope = Tuning.production().with(S3_REQUEST_MS, 200).install();
+                ServerSocket silent = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
+                S3Store stalled = at(silent.getLocalPort())) {
+            assertThatThrownBy(() -> stalled.put("a", new byte[8 << 20]))
+                    .hasMessageContaining("no response within 200 ms");
+        }
+    }
+
+    @Test
+    void aServerThatHasStoppedIsReported() {
+        server.stop(0);
+
+        assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("cannot connect");
+    }
+
+    @Test
+    void awsGetsTheBucketInTheHostUnlessItsNameHasDots() {
+        assertThat(S3Bucket.of("s3://data", "eu-west-1", null).url())
+                .isEqualTo("https://data.s3.eu-west-1.amazonaws.com/");
+        assertThat(S3Bucket.of("s3://my.data/a/b/", "eu-west-1", null))
+                .returns("https://s3.eu-west-1.amazonaws.com/my.data/", S3Bucket::url)
+                .returns("a/b/", S3Bucket::prefix);
+        assertThat(S3Bucket.of("s3://data", "auto", "https://s3.example:443/").url())
+                .isEqualTo("https://s3.example/data/");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3://", "s3://data//a", "s3://data/../a", "s3://id:hunter2@data", "gs://data"})
+    void aMalformedUrlIsRefusedWithoutBeingQuoted(String url) {
+        assertThatThrownBy(() -> S3Bucket.of(url, "auto", null))
+                .hasMessageContaining("s3://BUCKET[/PREFIX]")
+                .hasMessageNotContaining("hunter2");
+    }
+}
