@@ -14,6 +14,9 @@ public final class Programs {
     /** Set by {@code .ci/run}, which installs every program. */
     private static final boolean ARE_REQUIRED = System.getenv("IBID_TEST_REQUIRES_PROGRAMS") != null;
 
+    /** One that {@code .ci/run} has no means to install on this machine. */
+    private static final String OPTIONAL = System.getenv("IBID_TEST_OPTIONAL_PROGRAM");
+
     private Programs() {}
 
     /** Returns the program's path. Where it is missing, the calling test is skipped, and in continuous integration it fails. */
@@ -24,7 +27,7 @@ public final class Programs {
                 .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst();
-        if (ARE_REQUIRED) {
+        if (ARE_REQUIRED && !name.equals(OPTIONAL)) {
             assertThat(found).as("the program " + name).isPresent();
         }
         assumeTrue(found.isPresent(), name + " is not installed");

@@ -35,7 +35,7 @@ class S3StoreTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
@@ -119,7 +119,7 @@ class S3StoreTest {
     @Test
     void aServerThatStopsReadingFailsTheWrite() throws IOException {
         try (Tuning.Scope scope = Tuning.production().with(S3_REQUEST_MS, 200).install();
-                ServerSocket silent = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
+                ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 S3Store stalled = at(silent.getLocalPort())) {
             assertThatThrownBy(() -> stalled.put("a", new byte[8 << 20]))
                     .hasMessageContaining("no response within 200 ms");
