@@ -47,6 +47,7 @@ class ArchitectureTest {
         IMPORTS.put("query", List.of("value", "env"));
         IMPORTS.put("index", List.of("query", "storage", "value", "env"));
         IMPORTS.put("store", List.of("auth", "index", "query", "crdt", "storage", "value", "env"));
+        IMPORTS.put("replication", List.of("store", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));
         IMPORTS.put("channel", List.of("auth", "store", "value", "env"));

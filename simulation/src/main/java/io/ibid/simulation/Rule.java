@@ -57,7 +57,8 @@ public enum Rule {
     NOCREDIT(Promise.BOUNDS),
     NOLIMIT(Promise.BOUNDS),
     BADDOT(Promise.BOUNDS),
-    APPLYCLOCK(Promise.REPLICAS);
+    APPLYCLOCK(Promise.REPLICAS),
+    NOFENCE(Promise.FAILOVER);
 
     /** What is promised, with the names of the invariants. */
     private enum Promise {
@@ -70,7 +71,8 @@ public enum Rule {
         DURABLE("I8, I9"),
         FORBIDDEN("I10"),
         BOUNDS("I11, I12"),
-        REPLICAS("I14");
+        REPLICAS("I14"),
+        FAILOVER("failover of a cluster");
 
         private final String invariants;
 

@@ -28,9 +28,10 @@ class RuleTest {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    /** Those that the histories of single documents find out have their own test. */
+    /** Those that the histories of single documents or the failovers of a cluster find out have their own tests. */
     static Stream<Rule> rules() {
         return Arrays.stream(Rule.values())
+                .filter(rule -> rule != Rule.NOFENCE)
                 .filter(rule -> rule == Rule.NOFLOOR
                         || rule == Rule.AMNESIA
                         || rule == Rule.LWWDROP

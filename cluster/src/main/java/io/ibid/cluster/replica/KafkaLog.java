@@ -14,6 +14,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.InvalidOffsetException;
@@ -50,6 +51,8 @@ public final class KafkaLog implements ReplicationLog {
     /** Created on first use, because creating a client fails while the brokers' names do not resolve. */
     private volatile @Nullable Consumer<byte[], byte[]> consumer;
 
+    private long knownEnd;
+
     /** @param topic exists, with one partition */
     public KafkaLog(KafkaSettings settings, ClusterKey key, String topic) {
         this.settings = settings;
@@ -82,7 +85,7 @@ public final class KafkaLog implements ReplicationLog {
                 sendWithNewProducer();
             } catch (InterruptedException | InterruptException closing) {
                 return;
-            } catch (KafkaException e) {
+            } catch (RuntimeException e) {
                 appendFailure = describe(e);
                 outgoing.clear();
             }
@@ -145,8 +148,6 @@ public final class KafkaLog implements ReplicationLog {
     public long knownEnd() {
         return knownEnd;
     }
-
-    private long knownEnd;
 
     @Override
     public void seek(long offset) {
@@ -224,7 +225,7 @@ public final class KafkaLog implements ReplicationLog {
             sender.interrupt();
             Consumer<byte[], byte[]> existing = consumer;
             if (existing != null) {
-                existing.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ZERO));
+                existing.close(CloseOptions.timeout(Duration.ZERO));
             }
         }
     }

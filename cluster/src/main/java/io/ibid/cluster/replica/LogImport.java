@@ -1,13 +1,35 @@
 package io.ibid.cluster.replica;
 
-import io.ibid.core.error.IbidException;
-import io.ibid.core.storage.Batch;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
 
-/** Fills a new log, which no replica follows yet, with the entries of an existing store. One thread. */
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.replication.Replication;
+import io.ibid.core.replication.Term;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import io.ibid.peer.runtime.thread.SystemClock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Fills a new log, which no replica follows yet, with the entries of an existing store. It is a leader without an address, which discards
+ * what it reads back. One thread.
+ */
 public final class LogImport implements AutoCloseable {
+    private final ReplicationLog log;
+    private final SystemClock clock = new SystemClock();
+    private final Replication protocol;
 
     /** @param log empty; closed with this import */
-    public LogImport(ReplicationLog log) {}
+    public LogImport(ReplicationLog log) {
+        this.log = log;
+        this.protocol = new Replication("", log::append, clock, new SecureRandomness(), Ablation.NONE);
+    }
 
     /**
      * Ships a batch, and blocks while too many are unconfirmed. Leaves out the position and the place mark of the source.
@@ -15,7 +37,14 @@ public final class LogImport implements AutoCloseable {
      * @throws IbidException {@code cluster/unavailable} if the log stops responding; the import must begin again in a new log
      */
     public void write(Batch batch) {
-        throw new UnsupportedOperationException("not built yet");
+        Batch data = new Batch();
+        batch.operations().stream()
+                .filter(operation -> !Metadata.isBookkeeping(operation.key()))
+                .forEach(data::add);
+        Term term = term();
+        read(Duration.ZERO);
+        readUntil(term::acceptsWrite);
+        term.write(data);
     }
 
     /**
@@ -24,9 +53,60 @@ public final class LogImport implements AutoCloseable {
      * @return the batch that turns the source store into a replica at the end of the log
      */
     public Batch finish() {
-        throw new UnsupportedOperationException("not built yet");
+        Term term = term();
+        long ticket = term.flush();
+        readUntil(() -> term.endReason() != null || term.isDurable(ticket));
+        term.checkAvailable();
+        Batch batch = new Batch();
+        Objects.requireNonNull(protocol.position()).markReplica(batch);
+        return batch;
+    }
+
+    private Term term() {
+        if (protocol.position() == null) {
+            claim();
+        }
+        return Objects.requireNonNull(protocol.term());
+    }
+
+    private void claim() {
+        if (log.bounds().end() > 0) {
+            throw new IbidException(ErrorCode.VALIDATION, "cannot import into " + log.name() + ": it is not empty");
+        }
+        log.seek(protocol.attach(new MemoryStorage(), 0, 0));
+        protocol.lead();
+        protocol.tick();
+        long deadlineMs = clock.monotonicMs() + 3 * LOG_TIMEOUT_MS.value(); // a new topic may have no leader yet
+        readUntil(() -> protocol.term() != null || clock.monotonicMs() > deadlineMs);
+        if (protocol.term() == null) {
+            protocol.detach("the import has failed");
+            throw new IbidException(
+                    ErrorCode.CLUSTER_UNAVAILABLE,
+                    "cannot import into " + log.name() + ": "
+                            + Objects.requireNonNullElse(log.appendFailure(), "the log does not respond"));
+        }
+    }
+
+    private void readUntil(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            read(Duration.ofMillis(Monitor.TICK_MS));
+        }
+    }
+
+    private void read(Duration timeout) {
+        try {
+            log.poll(timeout).forEach(entry -> protocol.read(entry.offset(), entry.bytes()));
+        } catch (ReplicationLog.OutOfRangeException e) {
+            throw new IbidException(
+                    ErrorCode.CLUSTER_UNAVAILABLE, "cannot import into " + log.name() + ": " + e.getMessage(), e);
+        }
+        protocol.takeWrites();
+        protocol.applied();
+        protocol.tick();
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        log.close();
+    }
 }

@@ -1,18 +1,34 @@
 package io.ibid.cluster.replica;
 
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.replication.LogPosition;
+import io.ibid.core.replication.Replication;
+import io.ibid.core.replication.Term;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import io.ibid.peer.runtime.thread.SystemClock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One database's life on one server: it follows the log, and leads when asked to. Thread-safe. */
+/**
+ * One database's life on one server: it follows the log, and leads when asked to. Its {@link LogFollower} keeps the store up to date in every
+ * role, and its {@link Tenure} opens the database on that store for each term. Thread-safe.
+ */
 public final class Replica implements AutoCloseable {
+    /** How long a closing leader waits for the log to show its resignation. Its successor does not need it. */
+    private static final Duration RESIGNATION_WAIT = Duration.ofSeconds(1);
 
     /** Called in order on one thread of the replica. A call may block and use the database, but must not close the replica. */
     public interface Listener {
-        /** A term has begun. The database belongs to the replica, which closes it. */
+        /** A term has begun. The database belongs to the replica, which closes it. If this throws, the replica fails. */
         void leading(OpenDatabase database);
 
         /** The term is about to end, or has ended. The replica closes the database when this returns. */
@@ -22,7 +38,26 @@ public final class Replica implements AutoCloseable {
         void changed(ReplicaStatus status);
     }
 
-    private Replica() {}
+    private final String databaseId;
+    private final ReplicationLog log;
+    private final ReplicaStore store;
+    private final Replication protocol;
+    private final Monitor monitor;
+    private final LogFollower follower;
+    private final Tenure tenure;
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private volatile boolean isClosed;
+
+    private Replica(
+            DatabaseOptions options, String address, ReplicationLog log, ReplicaObjects objects, Listener listener) {
+        this.databaseId = options.databaseId();
+        this.log = log;
+        this.store = new ReplicaStore(options);
+        this.protocol = new Replication(address, log::append, new SystemClock(), new SecureRandomness(), Ablation.NONE);
+        this.monitor = new Monitor(protocol);
+        this.follower = new LogFollower(databaseId, monitor, log, store, objects, this::statusMayHaveChanged);
+        this.tenure = new Tenure(options, monitor, objects, listener, this::status, follower::fail);
+    }
 
     /**
      * Locks the folder, opens its store and starts to follow. Does not wait for the log.
@@ -34,7 +69,20 @@ public final class Replica implements AutoCloseable {
      */
     public static Replica open(
             DatabaseOptions options, String address, ReplicationLog log, ReplicaObjects objects, Listener listener) {
-        throw new UnsupportedOperationException("not built yet");
+        Replica replica;
+        try {
+            replica = new Replica(options, address, log, objects, listener);
+        } catch (RuntimeException | Error e) {
+            log.close();
+            throw e;
+        }
+        replica.tenure.start();
+        replica.follower.start();
+        return replica;
+    }
+
+    private void statusMayHaveChanged() {
+        tenure.wakeIfNeeded();
     }
 
     /**
@@ -42,17 +90,66 @@ public final class Replica implements AutoCloseable {
      * not after another server has deposed it.
      */
     public void lead() {
-        throw new UnsupportedOperationException("not built yet");
+        monitor.run(() -> {
+            if (!isClosing.get()) {
+                protocol.lead();
+                protocol.tick();
+            }
+        });
+    }
+
+    /** True from {@link #lead} until the replica resigns, fails or is deposed by another server. */
+    public boolean isCandidate() {
+        return follower.failure() == null && monitor.get(protocol::isCandidate);
     }
 
     /** Stops leading or claiming. The future completes once the database is closed, after its running statements have finished. */
     public CompletableFuture<Void> resign() {
-        throw new UnsupportedOperationException("not built yet");
+        return tenure.resign();
     }
 
     /** Does not block. */
     public ReplicaStatus status() {
-        throw new UnsupportedOperationException("not built yet");
+        return monitor.get(() -> {
+            LogPosition position = protocol.position();
+            return new ReplicaStatus(
+                    state(),
+                    protocol.leader(),
+                    position == null ? -1 : position.term(),
+                    follower.appliedOffset(),
+                    protocol.lag(),
+                    problem());
+        });
+    }
+
+    private ReplicaStatus.State state() {
+        if (isClosed) {
+            return ReplicaStatus.State.CLOSED;
+        }
+        if (follower.failure() != null) {
+            return ReplicaStatus.State.FAILED;
+        }
+        if (protocol.liveTerm() != null) {
+            return tenure.isServing() ? ReplicaStatus.State.LEADING : ReplicaStatus.State.CLAIMING;
+        }
+        if (protocol.isClaiming()) {
+            return ReplicaStatus.State.CLAIMING;
+        }
+        return follower.hasCaughtUp() ? ReplicaStatus.State.FOLLOWING : ReplicaStatus.State.CATCHING_UP;
+    }
+
+    private @Nullable String problem() {
+        Throwable failure = follower.failure();
+        if (failure != null) {
+            return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        }
+        Term term = protocol.liveTerm();
+        boolean isStalled = term != null && term.isStalled();
+        String appendFailure = isStalled || protocol.isClaiming() ? log.appendFailure() : null;
+        if (appendFailure != null) {
+            return "cannot append to the log " + log.name() + ": " + appendFailure;
+        }
+        return isStalled ? "the log " + log.name() + " does not confirm records" : follower.problem();
     }
 
     /**
@@ -61,22 +158,89 @@ public final class Replica implements AutoCloseable {
      * @throws IbidException {@code cluster/unavailable} if the replica has not caught up in time
      */
     public ConfirmedSnapshot confirmedSnapshot(Duration timeout) {
-        throw new UnsupportedOperationException("not built yet");
+        CompletableFuture<Long> end = follower.requestEnd();
+        try {
+            BooleanSupplier isReached = () -> end.isDone() && follower.appliedOffset() >= end.join();
+            long deadlineNs = System.nanoTime() + timeout.toNanos();
+            monitor.await(
+                    () -> isReached.getAsBoolean() || follower.isStopped() || System.nanoTime() - deadlineNs >= 0);
+            ConfirmedSnapshot snapshot = isReached.getAsBoolean() ? localSnapshot() : null;
+            if (snapshot == null) {
+                throw new IbidException(
+                        ErrorCode.CLUSTER_UNAVAILABLE,
+                        "the replica of " + databaseId + " has not reached the end of its log: " + status());
+            }
+            return snapshot;
+        } finally {
+            end.cancel(false);
+        }
     }
 
     /** The store as it is, however far behind; null while the replica has none. */
     public @Nullable ConfirmedSnapshot localSnapshot() {
-        throw new UnsupportedOperationException("not built yet");
+        Snapshot snapshot = store.snapshot();
+        if (snapshot == null) {
+            return null;
+        }
+        try {
+            LogPosition position = LogPosition.of(snapshot);
+            Term term = monitor.get(protocol::liveTerm);
+            boolean isLeading = term != null && term.number() == position.term();
+            return new ConfirmedSnapshot(
+                    snapshot, position.offset(), isLeading ? position.term() : ConfirmedSnapshot.NOT_LEADING);
+        } catch (RuntimeException | Error e) {
+            snapshot.close();
+            throw e;
+        }
     }
 
     /** Reads the whole of a {@link #confirmedSnapshot}. */
     public StoreHash hash(Duration timeout) {
-        throw new UnsupportedOperationException("not built yet");
+        try (ConfirmedSnapshot confirmed = confirmedSnapshot(timeout)) {
+            return StoreHash.of(confirmed.snapshot());
+        }
     }
 
     /** Resigns, stops following and unlocks the folder. Idempotent. */
     @Override
     public void close() {
-        throw new UnsupportedOperationException("not built yet");
+        if (!isClosing.compareAndSet(false, true)) {
+            return;
+        }
+        boolean interrupted = Thread.interrupted();
+        try (store;
+                log) {
+            Term term = monitor.get(protocol::liveTerm);
+            resign().join();
+            if (term != null) {
+                awaitResignation(term.number());
+            }
+            follower.stop();
+            isClosed = true;
+            tenure.stop();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void awaitResignation(long term) {
+        long deadlineNs = System.nanoTime() + RESIGNATION_WAIT.toNanos();
+        monitor.awaitUninterruptibly(() -> status().term() != term || System.nanoTime() - deadlineNs >= 0);
+    }
+
+    static void join(Thread thread) {
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -111,6 +111,10 @@ public final class WritePath implements Writer {
     /** Lock holder. Decides and writes one change, without waiting for the disk. */
     private Outcome perform(Decision decision) {
         Throwable cause = readOnlyCause;
+        if (cause != null && endsTerm(cause)) {
+            return failed(new IbidException(
+                    ErrorCode.CLUSTER_UNAVAILABLE, "This server no longer leads the database", cause));
+        }
         if (cause != null) {
             return failed(new IbidException(
                     ErrorCode.STORE_BACKEND,
@@ -171,8 +175,16 @@ public final class WritePath implements Writer {
     public void makeReadOnly(Throwable cause) {
         if (readOnlyCause == null) {
             readOnlyCause = cause;
-            LOG.error("The storage failed; the database is read-only until it is opened again", cause);
+            if (!endsTerm(cause)) {
+                LOG.error("The storage failed; the database is read-only until it is opened again", cause);
+            }
         }
+    }
+
+    /** Whether a failure only means that this server has stopped leading a replicated database, which its replica reports. */
+    private static boolean endsTerm(Throwable failure) {
+        return failure instanceof IbidException e
+                && (e.code() == ErrorCode.CLUSTER_UNAVAILABLE || e.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
     }
 
     /** Any thread. Whether {@link #makeReadOnly} was called. */

@@ -120,6 +120,8 @@ public record Ablation(Set<Switch> switches) {
         /** A restored or copied folder keeps its store id. */
         NOCOPY,
         /** The commit chain is not compared when a partner resumes. */
-        NOCHAIN
+        NOCHAIN,
+        /** A leader ignores the CLAIM that deposes it. */
+        NOFENCE
     }
 }

@@ -128,6 +128,16 @@ final class TreeCursor implements Cursor {
         return value.length;
     }
 
+    /** The tree's own array, which must not be changed. */
+    byte[] sharedKey() {
+        return currentEntry().keys()[at];
+    }
+
+    /** The tree's own array, which must not be changed. */
+    byte[] sharedValue() {
+        return currentEntry().values()[at];
+    }
+
     private Leaf currentEntry() {
         checkOpen();
         Leaf current = leaf;
@@ -157,7 +167,7 @@ final class TreeCursor implements Cursor {
         leaf = null;
     }
 
-    private void checkOpen() {
+    void checkOpen() {
         if (closed) {
             throw new IbidException(ErrorCode.STORE_CLOSED, "the cursor is closed");
         }

@@ -84,7 +84,7 @@ public final class Checkpoint {
         scan(snapshot, new byte[0], null, visitor);
     }
 
-    /** Visits all entries in the order of their keys. Attachments that are only partly fetched are left out. */
+    /** Visits all entries in the order of their keys. Attachments that are only partly fetched are left out, and so is a replica's log position. */
     public <E extends Exception> void forEachEntry(EntryVisitor<E> visitor) throws E {
         NavigableMap<byte[], Optional<byte[]>> pending = new TreeMap<>(replacements);
         forEachStoredEntry((byte[] key, byte[] value) -> {
@@ -115,7 +115,9 @@ public final class Checkpoint {
                 visitor.visit(key, withinCommit(value));
             }
         });
-        scan(tables, Keys.attachments(Keys.REFERENCE), null, visitor);
+        byte[] logPosition = Keys.meta(Keys.LOG_POSITION);
+        scan(tables, Keys.attachments(Keys.REFERENCE), logPosition, visitor);
+        scan(tables, Keys.after(logPosition), null, visitor);
     }
 
     /** Visits the complete attachments whose content is in a file. */

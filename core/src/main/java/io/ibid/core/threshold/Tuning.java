@@ -49,6 +49,7 @@ public final class Tuning {
         all.addAll(List.of(ListenerThreshold.values()));
         all.addAll(List.of(LoginThreshold.values()));
         all.addAll(List.of(QueryThreshold.values()));
+        all.addAll(List.of(ReplicationThreshold.values()));
         all.addAll(List.of(RouteThreshold.values()));
         all.addAll(List.of(SdkThreshold.values()));
         all.addAll(List.of(ServerThreshold.values()));

@@ -7,7 +7,7 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of one part of a change: its writes, one behind the other (docs/storage.md). Stateless. */
+/** The bytes of one part of a change, or of an entry of a replicated log: its writes, one behind the other (docs/storage.md). Stateless. */
 public final class PartCodec {
 
     private static final int PUT = 0;
@@ -19,14 +19,19 @@ public final class PartCodec {
     /** Encodes the operations, and takes them out of the batch so that their memory is free. */
     public static byte[] write(Batch part) {
         ByteWriter out = new ByteWriter(Math.toIntExact(part.weight()));
-        for (Batch.Operation operation : part.take()) {
+        append(part.take(), out);
+        return out.toByteArray();
+    }
+
+    /** Encodes operations behind those that the writer holds. */
+    public static void append(List<Batch.Operation> operations, ByteWriter out) {
+        for (Batch.Operation operation : operations) {
             switch (operation) {
                 case Batch.Put put -> out.u8(PUT).blob(put.key()).blob(put.value());
                 case Batch.Remove remove -> out.u8(REMOVE).blob(remove.key());
                 case Batch.RemoveOnce remove -> out.u8(REMOVE_ONCE).blob(remove.key());
             }
         }
-        return out.toByteArray();
     }
 
     /** @throws MalformedException when {@link #write} did not write them */
@@ -41,7 +46,7 @@ public final class PartCodec {
                         case PUT -> new Batch.Put(key, in.blob());
                         case REMOVE -> new Batch.Remove(key);
                         case REMOVE_ONCE -> new Batch.RemoveOnce(key);
-                        default -> throw new MalformedException("a staged part has a write of unknown kind " + kind);
+                        default -> throw new MalformedException("a write has the unknown kind " + kind);
                     });
         }
         return operations;

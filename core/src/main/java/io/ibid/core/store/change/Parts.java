@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -88,7 +89,16 @@ public final class Parts {
         begin.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
         storage.write(begin);
         storage.sync();
-        goOn(storage, this::isFull);
+        try {
+            goOn(storage, this::isFull);
+        } catch (IbidException e) {
+            if (e.code() != ErrorCode.CLUSTER_UNAVAILABLE) {
+                throw e;
+            }
+            // That code promises that the write had no effect, but the next leader completes it.
+            throw new IbidException(
+                    ErrorCode.CLUSTER_OUTCOME_UNKNOWN, "the outcome of the write is unknown: " + e.getMessage(), e);
+        }
     }
 
     /** Removes the parts of a change that has failed. If the storage refuses that too, the next opening removes them. */

@@ -25,7 +25,13 @@ final class MetadataCheck {
     void entry(byte[] key, byte[] value) {
         ByteReader in = new ByteReader(value);
         switch (key.length > 1 ? key[1] : 0) {
-            case Keys.FORMAT, Keys.COLLECTION_NAMES, Keys.ACTORS, Keys.STORES, Keys.INDEXES, Keys.APPLYING -> {}
+            case Keys.FORMAT,
+                    Keys.COLLECTION_NAMES,
+                    Keys.ACTORS,
+                    Keys.STORES,
+                    Keys.INDEXES,
+                    Keys.APPLYING,
+                    Keys.LOG_POSITION -> {}
             case Keys.HEAD -> Metadata.Head.decode(in);
             case Keys.IDENTITY ->
                 check.expect(

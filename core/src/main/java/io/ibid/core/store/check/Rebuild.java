@@ -60,6 +60,7 @@ public final class Rebuild {
             Keys.STORES,
             Keys.APPLYING,
             Keys.PLACE,
+            Keys.LOG_POSITION,
             Keys.INDEXES,
             Keys.INDEX_NUMBER);
 

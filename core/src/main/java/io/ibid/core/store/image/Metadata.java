@@ -90,10 +90,12 @@ public final class Metadata {
         byte[] format = snapshot.get(Keys.meta(Keys.FORMAT));
         if (format == null) {
             try (Cursor cursor = snapshot.scan(new byte[0], null, false)) {
-                if (cursor.next()) {
-                    throw new IbidException(
-                            ErrorCode.STORE_FORMAT,
-                            "Cannot open the store: it has data but no format version, so it is not an Ibid store");
+                while (cursor.next()) {
+                    if (!isBookkeeping(cursor.key())) {
+                        throw new IbidException(
+                                ErrorCode.STORE_FORMAT,
+                                "Cannot open the store: it has data but no format version, so it is not an Ibid store");
+                    }
                 }
             }
             return false;
@@ -106,6 +108,11 @@ public final class Metadata {
                             + " " + FORMAT + "\"");
         }
         return true;
+    }
+
+    /** Whether a key holds the place mark or a replica's log position, which are no part of a store's data. */
+    public static boolean isBookkeeping(byte[] key) {
+        return key.length == 2 && key[0] == Keys.META && (key[1] == Keys.PLACE || key[1] == Keys.LOG_POSITION);
     }
 
     private static String describeFormat(byte[] format) {

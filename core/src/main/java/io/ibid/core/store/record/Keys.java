@@ -247,6 +247,7 @@ public final class Keys {
     public static final byte ACTORS = 'a';
     public static final byte STORES = 's';
     public static final byte APPLYING = 'p';
+    public static final byte LOG_POSITION = 'q';
     public static final byte REAPED = 'r';
     public static final byte PLACE = 'w';
     public static final byte INDEXES = 'x';

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
+
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.Ablation;
@@ -136,6 +138,7 @@ public record DatabaseOptions(
         Parameters initial = new Parameters(server, environment, parameters);
         ParameterValues values = initial.current();
         SyncConfig standard = SyncConfig.of(identity.databaseId(), PeerKey.of(identity.devicePublicKey()), server);
+        long unitBytesMax = values.get(Catalogue.UNIT_BYTES_MAX);
         SyncConfig sync = new SyncConfig(
                 standard.databaseId(),
                 standard.peerKey(),
@@ -147,7 +150,7 @@ public record DatabaseOptions(
                 values.get(Catalogue.SYNC_CREDIT_BYTES),
                 standard.stagedBytesInMemoryMax(),
                 values.get(Catalogue.STAGING_BYTES_MAX),
-                values.get(Catalogue.UNIT_BYTES_MAX),
+                leadership == null ? unitBytesMax : LOG_BATCH_BYTES.cap(unitBytesMax),
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
         return new DatabaseConfig(identity, Ablation.NONE, initial, sync);
     }

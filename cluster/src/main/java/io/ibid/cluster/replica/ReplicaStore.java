@@ -1,0 +1,146 @@
+package io.ibid.cluster.replica;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.replication.LogPosition;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FileTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locked folder of a replica and the RocksDB in it, which stay open from term to term. One thread writes, replaces and closes the store;
+ * any thread may take snapshots.
+ */
+final class ReplicaStore implements AutoCloseable {
+    private final Path folder;
+    private final Profile profile;
+    private final DatabaseDirectory.Lock lock;
+    /** Null while it is being replaced, and when closed. */
+    private @Nullable RocksStorage storage;
+
+    /** @throws IbidException if the folder is locked or damaged, or its store has writes that did not come from a log */
+    ReplicaStore(DatabaseOptions options) {
+        this.folder = Objects.requireNonNull(options.directory(), "a replica needs a folder")
+                .toAbsolutePath()
+                .normalize();
+        this.profile = options.profile();
+        this.lock = DatabaseDirectory.lock(folder, options.databaseId());
+        try {
+            storage = new RocksStorage(storeFolder(), profile);
+            requireReplica(storage);
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void requireReplica(Storage opened) {
+        try (Snapshot snapshot = opened.snapshot();
+                Cursor everything = snapshot.scan(new byte[0], null, false)) {
+            if (everything.next() && !LogPosition.isReplica(snapshot)) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "the store in " + folder + " was written outside the cluster, and is left as it is; move the"
+                                + " folder away to let this server copy the database from the cluster");
+            }
+        }
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    private Path storeFolder() {
+        return folder.resolve("ditto_store");
+    }
+
+    synchronized Storage storage() {
+        return Objects.requireNonNull(storage, "the store is closed");
+    }
+
+    LogPosition position() {
+        try (Snapshot snapshot = storage().snapshot()) {
+            return LogPosition.of(snapshot);
+        }
+    }
+
+    /** A snapshot that is closed by force if the store closes first; null without a store. */
+    synchronized @Nullable Snapshot snapshot() {
+        return storage == null ? null : storage.snapshot();
+    }
+
+    /**
+     * Replaces the store by a checkpoint. The old one stays until the new one is complete, and a crash leaves one of them or none. No database
+     * may be open on it.
+     *
+     * @throws IbidException as {@link ReplicaObjects.StoredCheckpoint#readInto}
+     */
+    void replaceBy(ReplicaObjects.StoredCheckpoint checkpoint) {
+        // This folder is disposable, and is emptied whenever a database opens.
+        Path staging = folder.resolve("ditto_replication");
+        Path loaded = staging.resolve("loaded");
+        FileTree.delete(staging);
+        try {
+            try (RocksStorage loading = new RocksStorage(loaded, profile)) {
+                checkpoint.readInto(loading);
+                requireOffset(loading, checkpoint.offset());
+                loading.sync();
+            }
+            swap(loaded, staging.resolve("replaced"));
+        } finally {
+            FileTree.delete(staging);
+        }
+    }
+
+    private static void requireOffset(Storage loaded, long offset) {
+        try (Snapshot snapshot = loaded.snapshot()) {
+            if (!LogPosition.isReplica(snapshot) || LogPosition.of(snapshot).offset() != offset) {
+                throw new IbidException(ErrorCode.STORE_CORRUPT, "it holds no replica at offset " + offset);
+            }
+        }
+    }
+
+    private void swap(Path loaded, Path replaced) {
+        closeStorage();
+        try {
+            DurableFile.move(storeFolder(), replaced);
+            DurableFile.move(loaded, storeFolder());
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot replace the store in " + folder + ": " + e, e);
+        } finally {
+            RocksStorage reopened = new RocksStorage(storeFolder(), profile);
+            synchronized (this) {
+                storage = reopened;
+            }
+        }
+    }
+
+    private void closeStorage() {
+        RocksStorage closing;
+        synchronized (this) {
+            closing = storage;
+            storage = null;
+        }
+        if (closing != null) {
+            closing.closeSnapshots();
+            closing.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        try (lock) {
+            closeStorage();
+        }
+    }
+}

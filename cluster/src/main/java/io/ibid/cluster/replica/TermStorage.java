@@ -1,0 +1,53 @@
+package io.ibid.cluster.replica;
+
+import io.ibid.core.replication.Term;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A {@link Term} as a storage whose {@code sync} waits for the log, and not for the local disk. Every wait ends with the term at the latest. */
+final class TermStorage implements Storage {
+    private final Monitor monitor;
+    private final Term term;
+    private final AtomicLong syncs = new AtomicLong();
+
+    TermStorage(Monitor monitor, Term term) {
+        this.monitor = monitor;
+        this.term = term;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return monitor.get(term::snapshot);
+    }
+
+    @Override
+    public void write(Batch batch) {
+        monitor.awaitUninterruptibly(() -> {
+            boolean accepts = term.acceptsWrite();
+            if (accepts) {
+                term.write(batch);
+            }
+            return accepts;
+        });
+    }
+
+    @Override
+    public void sync() {
+        long ticket = monitor.get(term::flush);
+        monitor.awaitUninterruptibly(() -> term.isDurable(ticket));
+        syncs.incrementAndGet();
+    }
+
+    @Override
+    public long syncs() {
+        return syncs.get();
+    }
+
+    /** Sends what nobody has waited for. The replica's store stays open. */
+    @Override
+    public void close() {
+        monitor.run(term::flush);
+    }
+}

@@ -1,0 +1,118 @@
+package io.ibid.cluster.replica;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/** A log in memory, whose clients a test can cut off. */
+final class MemoryLog {
+    private final List<byte @Nullable []> records = new ArrayList<>();
+    private long start;
+
+    Client client() {
+        return new Client();
+    }
+
+    synchronized long end() {
+        return records.size();
+    }
+
+    synchronized void trimBefore(long offset) {
+        start = offset;
+    }
+
+    /** Loses the records from an offset on. */
+    synchronized void truncate(long offset) {
+        records.subList((int) offset, records.size()).clear();
+    }
+
+    synchronized void add(byte @Nullable [] record) {
+        records.add(record);
+        notifyAll();
+    }
+
+    final class Client implements ReplicationLog {
+        volatile boolean appends = true;
+        volatile boolean reads = true;
+        /** What it has tried to append, as text. */
+        final Queue<String> sent = new ConcurrentLinkedQueue<>();
+
+        private long next;
+
+        @Override
+        public String name() {
+            return "memory";
+        }
+
+        @Override
+        public void append(byte[] record) {
+            sent.add(new String(record, StandardCharsets.ISO_8859_1));
+            if (appends) {
+                add(record);
+            }
+        }
+
+        @Override
+        public @Nullable String appendFailure() {
+            return appends ? null : "cut off";
+        }
+
+        @Override
+        public Bounds bounds() {
+            if (!reads) {
+                throw new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "cut off");
+            }
+            synchronized (MemoryLog.this) {
+                return new Bounds(start, end());
+            }
+        }
+
+        @Override
+        public long knownEnd() {
+            return end();
+        }
+
+        @Override
+        public void seek(long offset) {
+            next = offset;
+        }
+
+        @Override
+        @SuppressWarnings("WaitNotInLoop") // an early return is a poll without records
+        public List<Entry> poll(Duration timeout) {
+            synchronized (MemoryLog.this) {
+                if ((!reads || next == end()) && !timeout.isZero()) {
+                    try {
+                        MemoryLog.this.wait(timeout.toMillis());
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                }
+                List<Entry> entries = new ArrayList<>();
+                if (reads && (next < start || next > end())) {
+                    throw new OutOfRangeException("offset " + next);
+                }
+                for (; reads && next < end(); next++) {
+                    entries.add(new Entry(next, records.get((int) next)));
+                }
+                return entries;
+            }
+        }
+
+        @Override
+        public void wake() {
+            synchronized (MemoryLog.this) {
+                MemoryLog.this.notifyAll();
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+}

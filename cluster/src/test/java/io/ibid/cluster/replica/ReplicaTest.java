@@ -1,0 +1,280 @@
+package io.ibid.cluster.replica;
+
+import static io.ibid.cluster.replica.ReplicaStatus.State.FAILED;
+import static io.ibid.cluster.replica.ReplicaStatus.State.FOLLOWING;
+import static io.ibid.cluster.replica.TestReplica.PATIENCE;
+import static io.ibid.cluster.replica.TestReplica.count;
+import static io.ibid.cluster.replica.TestReplica.insert;
+import static io.ibid.cluster.replica.TestReplica.run;
+import static io.ibid.core.error.ErrorCode.CLUSTER_OUTCOME_UNKNOWN;
+import static io.ibid.core.error.ErrorCode.CLUSTER_UNAVAILABLE;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_FRAGMENT_BYTES;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_STALL_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_UNCONFIRMED_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas with their threads and folders, on a log in memory. */
+@Tag("slow")
+class ReplicaTest {
+    private final MemoryLog log = new MemoryLog();
+
+    private final Tuning patient = Tuning.production().with(LOG_TIMEOUT_MS, PATIENCE.toMillis());
+
+    @TempDir
+    private Path data;
+
+    private TestReplica open(String name) {
+        return new TestReplica(data, name, log.client());
+    }
+
+    @Test
+    void a_hand_over_keeps_writes_and_indexes_and_leaves_folders_that_pass_the_check() {
+        try (TestReplica a = open("a");
+                TestReplica b = open("b")) {
+            OpenDatabase first = a.lead();
+            run(first, "CREATE INDEX by_n ON things (n)");
+            IntStream.range(0, 100).parallel().forEach(i -> insert(first, i));
+            run(first, "UPDATE things SET n = 2");
+            b.await(() -> "a".equals(b.replica.status().leader()));
+
+            a.replica.resign().join();
+            assertThat(first.isClosed()).isTrue();
+            b.await(() -> b.replica.status().leader() == null);
+            OpenDatabase second = b.lead();
+            assertThat(run(second, "SELECT _id FROM things WHERE n = 2")).hasSize(100);
+            run(second, "DELETE FROM things WHERE _id = '7'");
+            assertThat(count(a.lead())).isEqualTo(99);
+            a.await(() -> a.hash().equals(b.hash()));
+        }
+        assertThat(Inspection.run(TestReplica.options(data.resolve("a")))).isEmpty();
+        assertThat(Inspection.run(TestReplica.options(data.resolve("b")))).isEmpty();
+    }
+
+    @Test
+    void a_paused_leader_acknowledges_nothing_passes_no_barrier_and_follows_again_without_a_rebuild() {
+        MemoryLog.Client paused = log.client();
+        try (Tuning.Scope scope = patient.install();
+                TestReplica a = new TestReplica(data, "a", paused);
+                TestReplica b = open("b")) {
+            OpenDatabase stale = a.lead();
+            insert(stale, "kept");
+            paused.reads = false;
+            insert(b.lead(), "new");
+
+            CompletableFuture<Void> write =
+                    CompletableFuture.runAsync(() -> insert(stale, "refused"), Thread.ofPlatform()::start);
+            a.await(() -> paused.sent.stream().anyMatch(record -> record.contains("refused")));
+            paused.reads = true;
+            assertCode(stale::barrier, CLUSTER_UNAVAILABLE);
+            assertCode(() -> join(write), CLUSTER_OUTCOME_UNKNOWN);
+
+            assertThat(a.await(FOLLOWING).leader()).isEqualTo("b");
+            assertThat(a.replica.isCandidate()).isFalse();
+            a.await(() -> a.hash().equals(b.hash()));
+            assertThat(count(a.lead())).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void a_stalled_leader_rejects_new_writes_and_completes_the_waiting_one_when_the_log_returns() {
+        MemoryLog.Client client = log.client();
+        try (Tuning.Scope scope =
+                        patient.with(LOG_STALL_MS, 50).with(LOG_RESEND_MS, 50).install();
+                TestReplica a = new TestReplica(data, "a", client)) {
+            OpenDatabase database = a.lead();
+            insert(database, "first");
+            client.appends = false;
+            CompletableFuture<Void> write =
+                    CompletableFuture.runAsync(() -> insert(database, "late"), Thread.ofPlatform()::start);
+            a.await(() -> a.replica.status().problem() != null);
+            assertCode(database::checkAvailable, CLUSTER_UNAVAILABLE);
+            assertThat(a.replica.status().problem()).isEqualTo("cannot append to the log memory: cut off");
+
+            client.appends = true;
+            write.join();
+            assertThat(count(database)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void a_commit_in_parts_passes_a_small_window_in_fragments() {
+        Tuning tiny = Tuning.production()
+                .with(LOG_BATCH_BYTES, 4_000)
+                .with(LOG_FRAGMENT_BYTES, 1_000)
+                .with(LOG_UNCONFIRMED_BYTES, 2_000);
+        try (Tuning.Scope scope = tiny.install();
+                TestReplica a = open("a");
+                TestReplica b = open("b")) {
+            OpenDatabase database = a.lead();
+            IntStream.range(0, 200).forEach(i -> insert(database, i));
+            run(database, "UPDATE things SET n = 2");
+            assertThat(run(b.lead(), "SELECT _id FROM things WHERE n = 2")).hasSize(200);
+        }
+        assertThat(tiny.coverage().wasCrossed(LOG_BATCH_BYTES)).isTrue();
+        assertThat(Inspection.run(TestReplica.options(data.resolve("b")))).isEmpty();
+    }
+
+    @Test
+    void a_replica_behind_a_trimmed_log_skips_a_damaged_checkpoint_and_loads_the_next() {
+        try (TestReplica a = open("a")) {
+            OpenDatabase database = a.lead();
+            insert(database, "old");
+            try (TestReplica b = open("b")) {
+                b.await(FOLLOWING);
+            }
+            insert(database, "trimmed");
+            insert(database, "checkpointed");
+            try (ConfirmedSnapshot confirmed = a.replica.confirmedSnapshot(PATIENCE)) {
+                assertThat(confirmed.term()).isEqualTo(a.replica.status().term());
+                log.trimBefore(confirmed.offset());
+                insert(database, "tail");
+                try (TestReplica b = open("b")) {
+                    b.await(() -> String.valueOf(b.replica.status().problem()).contains("no checkpoint"));
+                }
+                try (TestReplica b = new TestReplica(data, "b", log.client(), damagedThenIntact(confirmed))) {
+                    assertThat(count(b.lead())).isEqualTo(4);
+                    a.await(() -> a.hash().equals(b.hash()));
+                }
+            }
+        }
+    }
+
+    private static ReplicaObjects damagedThenIntact(ConfirmedSnapshot confirmed) {
+        record Copy(long offset, Snapshot source, boolean isDamaged) implements ReplicaObjects.StoredCheckpoint {
+            @Override
+            public void readInto(Storage empty) {
+                empty.write(everything(source));
+                if (isDamaged) {
+                    throw new IbidException(ErrorCode.STORE_CORRUPT, "wrong checksum");
+                }
+            }
+        }
+        return new ReplicaObjects() {
+            @Override
+            public Blobs blobs(long term, Blobs local) {
+                return local;
+            }
+
+            @Override
+            public List<StoredCheckpoint> checkpoints() {
+                return List.of(
+                        new Copy(confirmed.offset(), confirmed.snapshot(), true),
+                        new Copy(confirmed.offset(), confirmed.snapshot(), false));
+            }
+        };
+    }
+
+    private static Batch everything(Snapshot snapshot) {
+        Batch batch = new Batch();
+        try (Cursor cursor = snapshot.scan(new byte[0], null, false)) {
+            while (cursor.next()) {
+                batch.put(cursor.key(), cursor.value());
+            }
+        }
+        return batch;
+    }
+
+    @Test
+    void a_replica_that_is_ahead_of_its_log_stops_and_keeps_its_store() {
+        StoreHash before;
+        try (TestReplica a = open("a")) {
+            insert(a.lead(), "only here");
+            a.replica.resign().join();
+            before = a.hash();
+        }
+        long end = log.end();
+        log.truncate(1);
+        try (TestReplica a = open("a")) {
+            assertThat(a.await(FAILED).problem()).contains("the log ends at offset 1");
+        }
+        while (log.end() <= end) {
+            log.add(null);
+        }
+        try (TestReplica a = open("a")) {
+            assertThat(a.await(FAILED).problem()).contains("is not the one that this replica has applied");
+            try (ConfirmedSnapshot kept = a.replica.localSnapshot()) {
+                assertThat(StoreHash.of(kept.snapshot())).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void a_record_of_a_newer_version_stops_the_replica() {
+        log.add(new byte[] {77});
+        try (TestReplica a = open("a")) {
+            assertThat(a.await(FAILED).problem()).contains("offset 0").endsWith("upgrade this server");
+        }
+    }
+
+    @Test
+    void a_snapshot_that_is_still_held_does_not_keep_the_replica_from_closing() {
+        ConfirmedSnapshot held;
+        try (TestReplica a = open("a")) {
+            held = a.replica.confirmedSnapshot(PATIENCE);
+        }
+        assertCode(() -> held.snapshot().get(new byte[] {1}), ErrorCode.STORE_CLOSED);
+        held.close();
+    }
+
+    @Test
+    void a_single_servers_store_is_refused_until_it_has_been_imported() {
+        Path folder = data.resolve("a");
+        try (OpenDatabase single = OpenDatabase.open(TestReplica.options(folder))) {
+            insert(single, "mine");
+        }
+        assertThatThrownBy(
+                        () -> Replica.open(TestReplica.options(folder), "a", log.client(), ReplicaObjects.NONE, null))
+                .hasMessageContaining("was written outside the cluster");
+
+        try (DatabaseDirectory directory = new DatabaseDirectory(TestReplica.options(folder));
+                Snapshot source = directory.durable().snapshot();
+                LogImport shipping = new LogImport(log.client())) {
+            shipping.write(everything(source));
+            directory.durable().write(shipping.finish());
+        }
+        ReplicaFolder.mark(folder, new ReplicaFolder.Marker("test", "memory"));
+        try (TestReplica a = open("a");
+                TestReplica b = open("b")) {
+            assertThat(a.hash()).isEqualTo(b.hash());
+            assertThat(count(b.lead())).isOne();
+        }
+    }
+
+    private static void join(CompletableFuture<Void> write) throws Throwable {
+        Throwable failure = write.handle((done, thrown) -> thrown).join();
+        if (failure != null) {
+            throw failure.getCause();
+        }
+    }
+
+    private static void assertCode(ThrowingCallable call, ErrorCode code) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+}

@@ -1,0 +1,153 @@
+package io.ibid.core.replication;
+
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_FRAGMENT_BYTES;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_LINGER_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_UNCONFIRMED_BYTES;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.store.change.PartCodec;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * Sends the batches of one term to the log, and sends them again until they are read back. Batches gather in an open entry until somebody
+ * waits for them, so one record carries a whole group commit. A sequence number always names the same bytes, which makes resending harmless.
+ */
+final class Proposals {
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Sent(long sequence, boolean endsEntry, byte[] record) {}
+
+    private final long claim;
+    private final Consumer<byte[]> log;
+    private final Clock clock;
+    private final ByteWriter open = new ByteWriter();
+    private long openedAtMs;
+    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+    private long inFlightBytes;
+    private long nextSequence;
+    /** The log has every entry below this sequence number. */
+    private long confirmed;
+    /** Every batch of a closed entry lies below this sequence number. */
+    private long written;
+    /** Somebody waits for {@link #confirmed} to reach this. */
+    private long awaited;
+
+    private long progressAtMs;
+    private long sentAtMs;
+
+    Proposals(long claim, Consumer<byte[]> log, Clock clock) {
+        this.claim = claim;
+        this.log = log;
+        this.clock = clock;
+    }
+
+    boolean hasRoom() {
+        return !LOG_UNCONFIRMED_BYTES.isReachedBy(inFlightBytes);
+    }
+
+    void add(Batch batch) {
+        if (open.size() == 0) {
+            openedAtMs = clock.monotonicMs();
+        }
+        PartCodec.append(batch.operations(), open);
+        if (LOG_FRAGMENT_BYTES.isReachedBy(open.size())) {
+            sendEntry();
+        }
+    }
+
+    /** Sends the open entry, and returns the sequence number below which all batches lie. */
+    long flush() {
+        if (open.size() > 0) {
+            sendEntry();
+        }
+        return written;
+    }
+
+    /** A sequence number whose confirmation covers every batch so far. */
+    long coveringAll() {
+        return open.size() > 0 ? nextSequence + 1 : written;
+    }
+
+    long nextSequence() {
+        return nextSequence;
+    }
+
+    long confirmed() {
+        return confirmed;
+    }
+
+    /** Sees to it that an entry from this sequence number on is sent: now, or when those in flight are confirmed. */
+    void request(long sequence) {
+        awaited = Math.max(awaited, sequence + 1);
+        sendIfAwaited();
+    }
+
+    private void sendIfAwaited() {
+        if (awaited > nextSequence && inFlight.isEmpty()) {
+            sendEntry();
+        }
+    }
+
+    private void sendEntry() {
+        if (inFlight.isEmpty()) {
+            progressAtMs = clock.monotonicMs();
+            sentAtMs = progressAtMs;
+        }
+        byte[] entry = open.toByteArray();
+        int from = 0;
+        do {
+            int to = from + LOG_FRAGMENT_BYTES.cap(entry.length - from);
+            send(new LogRecord.Fragment(
+                    claim, nextSequence++, to == entry.length, Arrays.copyOfRange(entry, from, to)));
+            from = to;
+        } while (from < entry.length);
+        if (entry.length > 0) {
+            written = nextSequence;
+        }
+        if (entry.length > LOG_FRAGMENT_BYTES.value()) {
+            open.discardBuffer();
+        } else {
+            open.clear();
+        }
+    }
+
+    private void send(LogRecord.Fragment fragment) {
+        byte[] record = fragment.encode();
+        inFlight.add(new Sent(fragment.sequence(), fragment.endsEntry(), record));
+        inFlightBytes += record.length;
+        log.accept(record);
+    }
+
+    /** The log has accepted this term's fragments below the sequence number. */
+    void accepted(long sequence) {
+        while (!inFlight.isEmpty() && inFlight.element().sequence() < sequence) {
+            Sent sent = inFlight.remove();
+            inFlightBytes -= sent.record().length;
+            confirmed = sent.endsEntry() ? sent.sequence() + 1 : confirmed;
+            progressAtMs = clock.monotonicMs();
+            sentAtMs = progressAtMs;
+        }
+        sendIfAwaited();
+    }
+
+    /** For how long records have been in flight without any coming back. */
+    long silenceMs() {
+        return inFlight.isEmpty() ? 0 : clock.monotonicMs() - progressAtMs;
+    }
+
+    void tick() {
+        long now = clock.monotonicMs();
+        if (!inFlight.isEmpty() && LOG_RESEND_MS.isReachedBy(now - sentAtMs)) {
+            sentAtMs = now;
+            inFlight.forEach(sent -> log.accept(sent.record()));
+        }
+        if (open.size() > 0 && inFlight.isEmpty() && LOG_LINGER_MS.isReachedBy(now - openedAtMs)) {
+            sendEntry();
+        }
+    }
+}

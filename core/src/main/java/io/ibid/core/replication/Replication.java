@@ -1,0 +1,280 @@
+package io.ibid.core.replication;
+
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_CLAIM_LAG_RECORDS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.value.MalformedException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The protocol of one replica. Its caller does the I/O:
+ *
+ * <ol>
+ *   <li>{@link #attach} to a store, and seek to the offset that it returns;
+ *   <li>pass each record to {@link #read}, write {@link #takeWrites} to the store, and call {@link #applied};
+ *   <li>{@link #tick} several times a second;
+ *   <li>when there is a {@link #term}, open the database on it; when it has ended, close the database and call {@link #stepDown}.
+ * </ol>
+ *
+ * <p>The clock only times retries and gives up terms. No safety depends on it.
+ */
+public final class Replication {
+
+    /** Following, Claiming and Leading follow each other in a circle; a CLAIM that loses goes back to Following. */
+    private sealed interface Phase {
+        Phase FOLLOWING = new Following();
+
+        record Following() implements Phase {}
+
+        record Claiming(LogRecord.Claim claim, long sentAtMs) implements Phase {}
+
+        /** Lasts until the database is closed, which may be after the term has ended. */
+        record Leading(Term term) implements Phase {}
+    }
+
+    private record Attachment(Storage store, Replay replay) {}
+
+    private final String address;
+    private final Consumer<byte[]> log;
+    private final Clock clock;
+    private final Randomness randomness;
+    private final Ablation ablation;
+    private @Nullable Attachment attachment;
+    private Phase phase = Phase.FOLLOWING;
+    private boolean isCandidate;
+    private long logEnd;
+    /** The id of this replica's latest CLAIM, until it has sent the CLAIM that resigns it; else 0. */
+    private long unresigned;
+
+    /**
+     * @param address where other servers reach this one
+     * @param log appends a record, or loses it; never blocks
+     */
+    public Replication(String address, Consumer<byte[]> log, Clock clock, Randomness randomness, Ablation ablation) {
+        this.address = address;
+        this.log = log;
+        this.clock = clock;
+        this.randomness = randomness;
+        this.ablation = ablation;
+    }
+
+    /**
+     * Begins to follow a log that holds the offsets from {@code start} to just before {@code end}. There must be no {@link #term}.
+     *
+     * @param store its position must not lie before {@code start}: such a store has to be replaced by a checkpoint first
+     * @return the offset to read first
+     * @throws IbidException {@code store/corrupt} if the store is ahead of the log
+     */
+    public long attach(Storage store, long start, long end) {
+        LogPosition position;
+        try (Snapshot snapshot = store.snapshot()) {
+            position = LogPosition.of(snapshot);
+        }
+        if (phase instanceof Phase.Leading || position.offset() < start) {
+            throw new AssertionError("cannot attach " + position + " to a log from " + start + " in " + phase);
+        }
+        if (position.offset() > end) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "this replica has applied " + position.offset() + " records, but the log ends at offset " + end
+                            + ", so the log has lost records");
+        }
+        attachment = new Attachment(store, new Replay(position));
+        phase = Phase.FOLLOWING;
+        logEnd = end;
+        return Math.max(start, position.offset() - 1);
+    }
+
+    /** Stops following, and ends the term. */
+    public void detach(String reason) {
+        if (phase instanceof Phase.Leading(Term term)) {
+            term.end(reason);
+        } else {
+            phase = Phase.FOLLOWING;
+        }
+        attachment = null;
+    }
+
+    /** What has been read; null unless attached. */
+    public @Nullable LogPosition position() {
+        return attachment == null ? null : attachment.replay().position();
+    }
+
+    /** How many records the log is known to hold beyond those that were read. */
+    public long lag() {
+        LogPosition position = position();
+        return position == null ? 0 : Math.max(0, logEnd - position.offset());
+    }
+
+    /** The log holds at least the offsets before this one. */
+    public void logReaches(long end) {
+        logEnd = Math.max(logEnd, end);
+    }
+
+    /**
+     * @param bytes null for a record that no server of the cluster has written
+     * @throws IbidException {@code store/format} for a record of a newer version, {@code store/corrupt} if the log has lost records
+     */
+    public void read(long offset, byte @Nullable [] bytes) {
+        Replay replay = replay();
+        try {
+            LogRecord record = bytes == null ? null : LogRecord.decode(bytes);
+            boolean isIgnored =
+                    record instanceof LogRecord.Claim && liveTerm() != null && ablation.has(Ablation.Switch.NOFENCE);
+            replay.read(offset, isIgnored ? null : record);
+        } catch (MalformedException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_FORMAT,
+                    "cannot read the record at offset " + offset + " (" + e.getMessage()
+                            + "); a newer version of Ibid has written it, so upgrade this server",
+                    e);
+        }
+        Term term = liveTerm();
+        LogPosition position = replay.position();
+        if (term != null && term.claim() == position.claim()) {
+            term.proposals().accepted(position.sequence());
+        } else if (term != null) {
+            isCandidate = false;
+            term.end("another server has taken over in term " + position.term());
+        }
+    }
+
+    /** The batch that brings the store up to what has been read; may be empty. No record may be read until {@link #applied}. */
+    public Batch takeWrites() {
+        return replay().take();
+    }
+
+    /** The store has received the batch of {@link #takeWrites}. */
+    public void applied() {
+        Attachment attached = attachment;
+        if (attached == null) {
+            return;
+        }
+        LogPosition position = attached.replay().position();
+        Term term = liveTerm();
+        if (term != null) {
+            term.applied();
+        } else if (phase instanceof Phase.Claiming(LogRecord.Claim claim, long sentAtMs)) {
+            if (position.claim() == claim.id()) {
+                phase = new Phase.Leading(new Term(position, attached.store(), new Proposals(claim.id(), log, clock)));
+            } else if (position.claim() != claim.replaces()) {
+                phase = Phase.FOLLOWING;
+            }
+        }
+    }
+
+    /** Sends what is due, and gives up a term that the log no longer confirms. */
+    public void tick() {
+        LogPosition position = position();
+        if (position == null) {
+            return;
+        }
+        switch (phase) {
+            case Phase.Following() -> {
+                if (isCandidate && !LOG_CLAIM_LAG_RECORDS.isExceededBy(lag())) {
+                    claim(new LogRecord.Claim(newClaimId(), position.claim(), address));
+                } else if (!isCandidate && unresigned != 0 && position.claim() == unresigned) {
+                    log.accept(new LogRecord.Claim(newClaimId(), unresigned, "").encode());
+                    unresigned = 0;
+                }
+            }
+            case Phase.Claiming(LogRecord.Claim claim, long sentAtMs) -> {
+                if (LOG_RESEND_MS.isReachedBy(clock.monotonicMs() - sentAtMs)) {
+                    claim(claim);
+                }
+            }
+            case Phase.Leading(Term term) -> {
+                if (term.endReason() == null) {
+                    tick(term);
+                }
+            }
+        }
+    }
+
+    private static void tick(Term term) {
+        long silenceMs = term.proposals().silenceMs();
+        if (LOG_TIMEOUT_MS.isReachedBy(silenceMs)) {
+            term.end("its log has confirmed nothing for " + silenceMs + " ms");
+        } else {
+            term.proposals().tick();
+        }
+    }
+
+    private void claim(LogRecord.Claim claim) {
+        phase = new Phase.Claiming(claim, clock.monotonicMs());
+        unresigned = claim.id();
+        log.accept(claim.encode());
+    }
+
+    private long newClaimId() {
+        return 1 + randomness.below(Long.MAX_VALUE);
+    }
+
+    /** Claims once caught up, and again whenever a term ends, unless another server has ended it. */
+    public void lead() {
+        isCandidate = true;
+    }
+
+    /** Stops claiming. A term goes on until {@link #stepDown}, so that running statements can finish. */
+    public void resign() {
+        isCandidate = false;
+        if (phase instanceof Phase.Claiming) {
+            phase = Phase.FOLLOWING;
+        }
+    }
+
+    public boolean isCandidate() {
+        return isCandidate;
+    }
+
+    /** Whether a CLAIM is on its way. */
+    public boolean isClaiming() {
+        return phase instanceof Phase.Claiming;
+    }
+
+    /** The term whose database is open or is to be opened; it may have ended. */
+    public @Nullable Term term() {
+        return phase instanceof Phase.Leading(Term term) ? term : null;
+    }
+
+    /** The {@link #term}, unless it has ended. */
+    public @Nullable Term liveTerm() {
+        Term term = term();
+        return term != null && term.endReason() == null ? term : null;
+    }
+
+    /** The term's database is closed. */
+    public void stepDown() {
+        if (phase instanceof Phase.Leading(Term term)) {
+            term.end("this server has resigned");
+            term.close();
+            phase = Phase.FOLLOWING;
+        }
+    }
+
+    /** The address in the latest CLAIM; null if it has none, or names this replica, which does not hold that term. */
+    public @Nullable String leader() {
+        LogPosition position = position();
+        if (position == null || position.leader().isEmpty()) {
+            return null;
+        }
+        return position.leader().equals(address) && liveTerm() == null ? null : position.leader();
+    }
+
+    private Replay replay() {
+        if (attachment == null) {
+            throw new AssertionError("the replica is not attached to a store");
+        }
+        return attachment.replay();
+    }
+}
