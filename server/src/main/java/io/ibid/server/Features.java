@@ -29,13 +29,13 @@ import io.ibid.server.api.StaticFiles;
 import io.ibid.server.audit.AuditHandler;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.FailureAudit;
-import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.auth.Authentication;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.auth.IdentityProviders;
 import io.ibid.server.auth.Login;
 import io.ibid.server.auth.WhoAmI;
+import io.ibid.server.cluster.ClusterFront;
 import io.ibid.server.console.ConsoleFiles;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
@@ -43,50 +43,69 @@ import io.ibid.server.filter.RepeatedRequests;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.metrics.Metrics;
 import io.ibid.server.routing.Filter;
-import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
+import io.ibid.server.sync.DeviceRouter;
 import io.ibid.server.sync.SyncEndpoint;
 import io.ibid.server.tls.TlsChoice;
 import io.ibid.server.transfer.TransferHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Wires the features of a server together: every route, filter and kind of credential is added here. */
 final class Features {
     final RouteTable routes = new RouteTable();
     final List<Filter> filters = new ArrayList<>();
     final WsRouting.Builder sockets = WsRouting.builder();
+
+    /** Of the port for the other servers of a cluster. */
+    final List<Filter> internalFilters = new ArrayList<>();
+
+    final WsRouting.Builder internalSockets = WsRouting.builder();
     final TrafficPolicy.Guards traffic;
     final AuditLog audit;
     final Drain drain;
 
     private final ServerOptions options;
     private final Databases databases;
+    private final @Nullable ClusterFront cluster;
     private final Metrics metrics;
     private final Consumer<AutoCloseable> closeOnStop;
     private final List<Authentication.Verifier> verifiers = new ArrayList<>();
 
-    /** @param closeOnStop takes what must be closed when the server stops, before its port closes */
+    /**
+     * @param cluster null on a single server
+     * @param mainFolder the main database's folder, which also holds the audit log
+     * @param closeOnStop takes what must be closed when the server stops, before its port closes
+     */
     Features(
             ServerOptions options,
             Databases databases,
-            ApiKey operatorKey,
+            @Nullable ClusterFront cluster,
+            Path mainFolder,
+            Predicate<String> isOperatorKey,
             Function<OpenDatabase, ServedDatabase> served,
             Consumer<AutoCloseable> closeOnStop) {
         this.options = options;
         this.databases = databases;
+        this.cluster = cluster;
         this.closeOnStop = closeOnStop;
         this.traffic = options.traffic().newGuards();
-        this.audit = new AuditLog(databases.main().open().directory().resolve(LogRouter.FOLDER), options.clock());
+        this.audit = new AuditLog(mainFolder.resolve(LogRouter.FOLDER), options.clock());
         this.drain = new Drain(databases);
         this.metrics = new Metrics(databases, audit);
         closeOnStop.accept(metrics);
-        verifiers.add((database, credential) -> operatorKey.matches(credential) ? Principal.OPERATOR : null);
+        options.extraMeters().forEach(metrics::add);
+        if (cluster != null) {
+            metrics.add(cluster);
+        }
         addKeys();
         addDatabases();
         addData(databases.attach(database -> served.apply(database.open())));
@@ -95,7 +114,7 @@ final class Features {
         }
         addAdministration();
         options.extraRoutes().forEach(routes::add);
-        addFilters();
+        addFilters(new Authentication(isOperatorKey, verifiers));
     }
 
     private void addKeys() {
@@ -162,12 +181,20 @@ final class Features {
         PerDatabase<DeviceCredentials> credentials =
                 databases.attach(database -> new DeviceCredentials(database.open(), providers, options.clock()));
         verifiers.add((database, credential) -> credentials.of(database).principal(credential));
-        Login login = new Login(databases, credentials, options.clock());
+        Login login = new Login(
+                databases,
+                credentials,
+                options.clock(),
+                cluster == null ? null : cluster.cluster().secret("login challenges"));
         routes.add(Route.database(GET, "/_ditto/auth/cert", Role.NONE, login::challenge)
                 .withErrors(Login::sendError));
         routes.add(Route.database(POST, "/_ditto/auth/login", Role.NONE, login::login)
                 .withErrors(Login::sendError));
-        new SyncEndpoint(databases, credentials).addTo(sockets);
+        new SyncEndpoint(databases, credentials, cluster == null ? DeviceRouter.LOCAL : cluster.devices())
+                .addTo(sockets);
+        if (cluster != null) {
+            new SyncEndpoint(databases, credentials, cluster.forwardedDevices()).addTo(internalSockets);
+        }
 
         RevocationsHandler revocations = new RevocationsHandler(credentials, audit);
         routes.add(Route.database(GET, "/api/v4|v5/auth/revocations", Role.ADMIN, revocations::list));
@@ -182,21 +209,30 @@ final class Features {
         routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
         routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
         routes.add(Route.database(GET, "/api/v5/settings", Role.ADMIN, SettingsHandler::list));
-        routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, new AuditHandler(audit)::list));
+        AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::askOthers);
+        routes.add(Route.database(GET, "/api/v5/audit", Role.ADMIN, audits::list));
         for (String path : List.of("/openapi.json", "/api/v2/swagger.json", "/api/v4|v5/swagger.json")) {
             routes.add(Route.server(GET, path, Role.NONE, OpenApiHandler::send));
         }
     }
 
     /** The outermost filter comes first. */
-    private void addFilters() {
+    private void addFilters(Authentication authentication) {
+        List<Filter> onLeader = new ArrayList<>(List.of(new FailureAudit(audit), authentication));
+        onLeader.addAll(traffic.afterAuthentication());
+        onLeader.add(new RepeatedRequests());
+
         filters.add(metrics);
         filters.addAll(traffic.beforeAuthentication());
         filters.add(drain);
-        filters.add(new FailureAudit(audit));
-        filters.add(new Authentication(verifiers));
-        filters.addAll(traffic.afterAuthentication());
-        filters.add(new RepeatedRequests());
+        if (cluster != null) {
+            filters.add(cluster.forwarding(authentication::isOperator));
+            internalFilters.addAll(List.of(cluster.identification(), metrics));
+            internalFilters.addAll(traffic.onForwarded());
+            internalFilters.addAll(List.of(drain::applyToForwarded, cluster.forwardedRequests()));
+            internalFilters.addAll(onLeader);
+        }
+        filters.addAll(onLeader);
         if (options.servesConsole()) {
             filters.add(new ConsoleFiles(databases));
         }

@@ -2,27 +2,35 @@ package io.ibid.server;
 
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.PeerAddress;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.ServedOpenDatabase;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
+import io.ibid.server.cluster.Cluster;
+import io.ibid.server.cluster.ClusterFront;
 import io.ibid.server.database.Databases;
+import io.ibid.server.database.LocalDatabases;
 import io.ibid.server.http.HttpEndpoint;
 import io.ibid.server.routing.Dispatcher;
 import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves databases on one HTTP port. The caller owns the main database, and keeps it open while the server runs. */
+/** Serves databases on one HTTP port, alone or as one server of a cluster. The caller owns the main database or the cluster, and keeps it open while the server runs. */
 public final class Server implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
@@ -33,7 +41,11 @@ public final class Server implements HttpServer {
     private final RouteTable routes;
     private final Drain drain;
     private final HttpEndpoint endpoint;
-    private final @Nullable String generatedApiKey;
+
+    /** Null on a single server. */
+    private final @Nullable ClusterFront cluster;
+
+    private volatile @Nullable String generatedApiKey;
 
     /**
      * Starts a server, and returns once its port is open.
@@ -51,7 +63,9 @@ public final class Server implements HttpServer {
         ApiKeyFile.Kept key = given != null
                 ? new ApiKeyFile.Kept(ApiKey.of(given), null)
                 : keyFile.readOrGenerate(new SecureRandom());
-        Server server = new Server(main, options, key, served);
+        LocalDatabases databases = new LocalDatabases(main);
+        Server server = new Server(databases, null, main.directory(), options, key.key()::matches, served);
+        server.generatedApiKey = key.text();
         // Saved only once the port is open: a start that fails never shows its key.
         try {
             if (key.text() != null) {
@@ -64,23 +78,60 @@ public final class Server implements HttpServer {
         return server;
     }
 
-    private Server(
-            OpenDatabase main,
-            ServerOptions options,
-            ApiKeyFile.Kept key,
-            Function<OpenDatabase, ServedDatabase> served) {
-        this.generatedApiKey = key.text();
-        this.databases = new Databases(main);
+    /**
+     * Starts one server of a cluster, and returns once its ports are open and it has joined. Requests then wait for a leader.
+     *
+     * @throws IbidException as {@link #start(OpenDatabase, ServerOptions)}, and whatever the cluster throws
+     */
+    public static Server start(Cluster cluster, ServerOptions options) {
+        String given = options.operatorKey();
+        ApiKey givenKey = given == null ? null : ApiKey.of(given);
+        ClusterFront front = new ClusterFront(cluster, options.host());
+        Path mainFolder = Objects.requireNonNull(cluster.mainOptions().directory());
+        Server server = new Server(
+                front.databases(), front, mainFolder, options, front::isOperatorKey, ServedOpenDatabase::new);
         try {
-            Features features = new Features(options, databases, key.key(), served, resources::push);
-            databases.openListed();
+            server.generatedApiKey = front.settleOperatorKey(givenKey);
+            front.join(server.scheme(), server.host(), server.port());
+            return server;
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    private Server(
+            Databases databases,
+            @Nullable ClusterFront cluster,
+            Path mainFolder,
+            ServerOptions options,
+            Predicate<String> isOperatorKey,
+            Function<OpenDatabase, ServedDatabase> served) {
+        this.databases = databases;
+        this.cluster = cluster;
+        try {
+            Features features =
+                    new Features(options, databases, cluster, mainFolder, isOperatorKey, served, resources::push);
+            databases.start();
             this.routes = features.routes;
             this.drain = features.drain;
             Dispatcher dispatcher = new Dispatcher(routes, features.filters, databases, options.limits());
+            if (cluster != null) {
+                String address = options.clusterAddress();
+                cluster.open(
+                        address == null ? new PeerAddress(options.host(), 0) : PeerAddress.parse(address),
+                        options.limits(),
+                        dispatcher.withFilters(features.internalFilters),
+                        features.internalSockets);
+            }
             this.endpoint = HttpEndpoint.open(
                     options.host(),
                     options.port(),
-                    options.tls().certificates(options.host(), main, options.clock()),
+                    options.tls()
+                            .certificates(
+                                    options.host(),
+                                    () -> CertificateAuthority.open(mainFolder, databases.mainId()),
+                                    options.clock()),
                     options.limits(),
                     dispatcher,
                     features.sockets,
@@ -88,8 +139,29 @@ public final class Server implements HttpServer {
         } catch (RuntimeException e) {
             closeFeatures();
             databases.close();
+            if (cluster != null) {
+                cluster.close();
+            }
             throw e;
         }
+    }
+
+    /**
+     * In a cluster: opens the peer port, whose devices go to the leader of the main database.
+     *
+     * @return {@code HOST:PORT}, with the port that was chosen if 0 was asked for
+     */
+    public String listenForPeers(String address) {
+        return requireCluster().listenForPeers(PeerAddress.parse(address));
+    }
+
+    /** In a cluster: waits until the main database has a leader, and returns false if it has none in time. */
+    public boolean awaitLeader(Duration timeout) throws InterruptedException {
+        return requireCluster().awaitLeader(timeout);
+    }
+
+    private ClusterFront requireCluster() {
+        return Objects.requireNonNull(cluster, "this server is not in a cluster");
     }
 
     public Databases databases() {
@@ -123,15 +195,24 @@ public final class Server implements HttpServer {
 
     /** Prepares {@link #close} so that no running request loses its response; see {@link Drain#run}. */
     public void drain(Duration delay, Duration timeout) {
-        drain.run(delay, timeout);
+        drain.run(delay, timeout, cluster == null ? () -> {} : cluster.cluster()::handOver);
     }
 
     /** Lets running statements end, closes the port, and then closes all databases but the main one. */
     @Override
     public synchronized void close() {
-        closeFeatures();
-        endpoint.close();
-        databases.close();
+        try {
+            if (cluster != null) {
+                cluster.cluster().leave();
+            }
+        } finally {
+            closeFeatures();
+            endpoint.close();
+            databases.close();
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
     }
 
     private void closeFeatures() {

@@ -5,6 +5,7 @@ import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.http.Limits;
 import io.ibid.server.routing.Route;
 import io.ibid.server.tls.TlsChoice;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class ServerOptions {
     private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
     private List<Route> extraRoutes = List.of();
+    private List<MeterBinder> extraMeters = List.of();
     private @Nullable String clusterAddress;
     private InstantSource clock = InstantSource.system();
 
@@ -135,6 +137,16 @@ public final class ServerOptions {
 
     public ServerOptions extraRoutes(List<Route> routes) {
         extraRoutes = List.copyOf(routes);
+        return this;
+    }
+
+    /** Meters of the program that starts the server, for {@code /metrics}. */
+    public List<MeterBinder> extraMeters() {
+        return extraMeters;
+    }
+
+    public ServerOptions extraMeters(MeterBinder... meters) {
+        extraMeters = List.of(meters);
         return this;
     }
 

@@ -45,6 +45,7 @@ public final class Tuning {
         all.addAll(List.of(DiskThreshold.values()));
         all.addAll(List.of(ObjectThreshold.values()));
         all.addAll(List.of(FeedThreshold.values()));
+        all.addAll(List.of(ForwardingThreshold.values()));
         all.addAll(List.of(OperationsThreshold.values()));
         all.addAll(List.of(ListenerThreshold.values()));
         all.addAll(List.of(LoginThreshold.values()));

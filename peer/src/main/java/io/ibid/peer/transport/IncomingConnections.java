@@ -50,9 +50,9 @@ final class IncomingConnections {
         rejectionListener = listener;
     }
 
-    void accept(PeerAddress port, Socket socket, Transport.Acceptor acceptor) {
+    void accept(String listener, Socket socket, Transport.Acceptor acceptor) {
         Incoming incoming = new Incoming(
-                port.toString(),
+                listener,
                 PeerAddress.of((InetSocketAddress) socket.getRemoteSocketAddress())
                         .toString(),
                 socket,

@@ -107,7 +107,7 @@ final class PeerAuthenticator {
 
     /** Runs the TLS handshake inside the pipe, whose other end may be anywhere. Closes the pipe when it fails. */
     SocketWire authenticate(MessagePipe pipe, boolean isDialler) throws IOException {
-        Socket socket = new PipeSocket(pipe);
+        Socket socket = new PipeSocket(pipe, null);
         try {
             SocketWire.Path path = new SocketWire.Path(pipe.remoteAddress(), pipe.transport(), pipe.profile(), false);
             return secure(socket, isDialler, awaitIdentity(false), path);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketImpl;
@@ -13,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Presents a {@link MessagePipe} as a connected socket, which is what the JDK layers TLS over. The messages are the pieces of a byte
- * stream. It has no descriptor, and overrides just the methods that a layered {@code SSLSocket} calls.
+ * stream. It has no descriptor, and overrides just the methods that a layered {@code SSLSocket} and a link call.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 final class PipeSocket extends Socket {
     private final MessagePipe pipe;
     private final Input input = new Input();
     private final Output output = new Output();
+    private final @Nullable InetSocketAddress remote;
     private volatile boolean isOutputShutdown;
 
-    PipeSocket(MessagePipe pipe) throws SocketException {
+    /** @param remote the other end of the TCP connection whose bytes the pipe carries; null if there is none */
+    PipeSocket(MessagePipe pipe, @Nullable InetSocketAddress remote) throws SocketException {
         super((SocketImpl) null);
+        this.remote = remote;
         this.pipe = pipe;
     }
 
@@ -44,8 +48,16 @@ final class PipeSocket extends Socket {
 
     @Override
     public @Nullable InetAddress getInetAddress() {
-        return null;
+        return remote == null ? null : remote.getAddress();
     }
+
+    @Override
+    public @Nullable InetSocketAddress getRemoteSocketAddress() {
+        return remote;
+    }
+
+    @Override
+    public void setTcpNoDelay(boolean isOn) {}
 
     @Override
     public int getPort() {

@@ -12,9 +12,11 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -198,6 +201,42 @@ public final class Transport implements Links, AutoCloseable {
         incoming.accept(socket, acceptor);
     }
 
+    /** Takes over a connection of a port that {@link #listenRaw} has opened. Does not block. */
+    public void attachTcp(Socket socket, Acceptor acceptor) {
+        incoming.accept(
+                PeerAddress.of((InetSocketAddress) socket.getLocalSocketAddress())
+                        .toString(),
+                socket,
+                acceptor);
+    }
+
+    /** Takes over the bytes of a TCP connection that another server of the cluster has accepted from {@code remote}. Does not block. */
+    public void attachTcp(MessagePipe bytes, InetSocketAddress remote, Acceptor acceptor) {
+        try {
+            incoming.accept("forwarded peer port", new PipeSocket(bytes, remote), acceptor);
+        } catch (SocketException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Opens a port that belongs to no database, and hands out its connections unread.
+     *
+     * @throws IbidException {@code transport/listen-failed} when the address cannot be bound
+     */
+    public static Listener listenRaw(PeerAddress address, Consumer<Socket> onAccepted) {
+        try {
+            TcpListener listener =
+                    new TcpListener(address.resolve(), (port, socket) -> onAccepted.accept(socket), closed -> {});
+            listener.start();
+            return listener;
+        } catch (UnknownHostException unknown) {
+            throw listenFailed(address, "unknown host", unknown);
+        } catch (IOException failed) {
+            throw listenFailed(address, String.valueOf(failed.getMessage()), failed);
+        }
+    }
+
     /**
      * Opens a port.
      *
@@ -207,7 +246,9 @@ public final class Transport implements Links, AutoCloseable {
     public Listener listen(PeerAddress address, Acceptor acceptor) {
         try {
             TcpListener listener = new TcpListener(
-                    resolve(address), (port, socket) -> incoming.accept(port, socket, acceptor), listeners::remove);
+                    resolve(address),
+                    (port, socket) -> incoming.accept(port.toString(), socket, acceptor),
+                    listeners::remove);
             listeners.add(listener);
             listener.start();
             return listener;

@@ -204,7 +204,7 @@ class TransportThresholdTest {
                 pipe.finish();
                 return bytes;
             });
-            assertThat(new PipeSocket(right.connect()).getInputStream().readAllBytes())
+            assertThat(new PipeSocket(right.connect(), null).getInputStream().readAllBytes())
                     .isEqualTo(message);
             assertThat(written.get()).isEqualTo(message.length);
         } finally {

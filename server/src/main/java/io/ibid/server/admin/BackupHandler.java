@@ -13,7 +13,6 @@ import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.database.Databases;
-import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Role;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +39,8 @@ public final class BackupHandler {
     }
 
     public void send(Exchange exchange) {
-        boolean isWholeServer = isForWholeServer(exchange);
+        boolean isWholeServer = namesWholeServer(exchange, databases)
+                && exchange.principal().role().includes(Role.OPERATOR);
         boolean hasInlineErrors = hasOption(exchange, "errors", "inline");
         List<BackupSource> sources = new ArrayList<>();
         try {
@@ -55,7 +54,7 @@ public final class BackupHandler {
                         .refusal();
             }
             if (isWholeServer) {
-                databases.whileUnchanged(() -> holdAll(sources));
+                sources.addAll(databases.backupSources());
             } else {
                 sources.add(exchange.database().open().backupSource());
             }
@@ -66,12 +65,11 @@ public final class BackupHandler {
         }
     }
 
-    /** A host name that names the main database narrows nothing, because it may be the server's only name. */
-    private boolean isForWholeServer(Exchange exchange) {
+    /** Whether the operator would get all databases. A host name that names the main database narrows nothing, because it may be the server's only name. */
+    public static boolean namesWholeServer(Exchange exchange, Databases databases) {
         return !hasOption(exchange, "scope", "database")
                 && !exchange.hasDatabaseInPath()
-                && exchange.database().equals(databases.main())
-                && exchange.principal().role().includes(Role.OPERATOR);
+                && exchange.databaseId().equals(databases.mainId());
     }
 
     /** Whether the query has the parameter, which takes only one value. */
@@ -82,24 +80,6 @@ public final class BackupHandler {
                     ErrorCode.VALIDATION, "the parameter " + name + " can only be " + only + ", not " + value);
         }
         return value != null;
-    }
-
-    private void holdAll(List<BackupSource> sources) {
-        Set<String> unavailable = databases.unavailable().keySet();
-        if (!unavailable.isEmpty()) {
-            throw new Failure(
-                            503,
-                            "http/unavailable",
-                            "cannot back up all databases, because " + String.join(", ", unavailable)
-                                    + " could not be opened; repair or drop it, or back up each of the others with --database")
-                    .refusal();
-        }
-        sources.add(databases.main().open().backupSource());
-        for (HostedDatabase database : databases.all()) {
-            if (!database.equals(databases.main())) {
-                sources.add(database.open().backupSource());
-            }
-        }
     }
 
     /**

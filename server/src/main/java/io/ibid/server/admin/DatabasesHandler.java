@@ -28,7 +28,7 @@ public final class DatabasesHandler {
                     ErrorCode.VALIDATION,
                     "cannot create a database: the body must be an object with one string, \"id\"");
         }
-        respond(exchange, 201, "database.create", databases.create(id).id());
+        respond(exchange, 201, "database.create", databases.create(id));
     }
 
     public void drop(Exchange exchange) {
@@ -44,7 +44,7 @@ public final class DatabasesHandler {
 
     public void list(Exchange exchange) {
         Map<String, Value> rows = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        databases.all().forEach(database -> rows.put(database.id(), row(database.id(), Value.NULL)));
+        databases.currentIds().forEach(id -> rows.put(id, row(id, Value.NULL)));
         databases.unavailable().forEach((id, error) -> rows.put(id, row(id, Value.of(error))));
         exchange.sendJson(
                 200,
@@ -56,7 +56,7 @@ public final class DatabasesHandler {
     private Value row(String id, Value error) {
         return Value.Struct.builder(3)
                 .put("id", Value.of(id))
-                .put("main", Value.of(id.equals(databases.main().id())))
+                .put("main", Value.of(id.equals(databases.mainId())))
                 .put("error", error)
                 .build();
     }

@@ -25,6 +25,9 @@ public final class Drain implements Filter {
     private final Databases databases;
     private final InFlight requests = new InFlight();
     private final List<Runnable> streams = new ArrayList<>();
+    /** Those that other servers had forwarded when the drain began to wait. */
+    private final InFlight forwarded = new InFlight();
+
     private volatile boolean hasBegun;
 
     public Drain(Databases databases) {
@@ -55,6 +58,18 @@ public final class Drain implements Filter {
         }
     }
 
+    /** The filter for requests that other servers forward. They are never refused, because this server leads until it leaves. */
+    public void applyToForwarded(Exchange exchange, Runnable next) {
+        boolean isAwaited = forwarded.tryEnter();
+        try {
+            next.run();
+        } finally {
+            if (isAwaited) {
+                forwarded.exit();
+            }
+        }
+    }
+
     private static Refusal refusal(Exchange exchange) {
         exchange.response().header(HeaderValues.CONNECTION_CLOSE);
         return new Failure(503, "http/unavailable", "the server is shutting down; try again in a moment")
@@ -68,17 +83,21 @@ public final class Drain implements Filter {
      *
      * @param delay for which new requests are still served, so that a load balancer can notice {@code /ready} first
      * @param timeout for the running requests
+     * @param handOver gives the databases of a cluster to other servers, so that this one only forwards
      */
-    public void run(Duration delay, Duration timeout) {
+    public void run(Duration delay, Duration timeout, Runnable handOver) {
         hasBegun = true;
         LOG.info("Draining: new requests are refused in {} s", delay.toSeconds());
+        handOver.run();
         try {
             Thread.sleep(delay);
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
         }
         streams.forEach(Runnable::run);
+        long startNs = System.nanoTime();
         requests.close(timeout.toMillis());
+        forwarded.close(timeout.minusNanos(System.nanoTime() - startNs).toMillis());
         databases.all().forEach(database -> database.open().sync().stop());
     }
 }

@@ -130,11 +130,12 @@ public final class ObserveHandler implements AutoCloseable {
         if (stopping) {
             return new Failure(503, "http/unavailable", "the server is stopping");
         }
-        if (database.isClosed()) {
+        if (database.isClosed() || exchange.database().isReleased()) {
             return new Failure(
                     503,
                     ErrorCode.STORE_CLOSED.text(),
-                    "the database " + database.databaseId() + " was closed or dropped");
+                    "the database " + database.databaseId() + " was closed or dropped"
+                            + (database.options().leadership() == null ? "" : ", or has a new leader"));
         }
         return exchange.principal().isValid() ? null : exchange.principal().invalidated();
     }

@@ -50,6 +50,10 @@ public final class ServedOpenDatabase implements ServedDatabase {
 
     @Override
     public QueryType typeOf(String statement) {
+        return typeOfText(statement);
+    }
+
+    static QueryType typeOfText(String statement) {
         try {
             return StatementThread.prepare(statement, () -> type(Statement.kindOf(statement)));
         } catch (IbidException e) { // the error that the client gets says it

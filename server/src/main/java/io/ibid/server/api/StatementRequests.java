@@ -2,6 +2,8 @@ package io.ibid.server.api;
 
 import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import io.ibid.server.audit.Actor;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.StatementAudit;
@@ -12,6 +14,9 @@ import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Refusal;
+import io.ibid.server.http.RequestBody;
 import io.ibid.server.http.StatementAnswer;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
@@ -39,6 +44,22 @@ public final class StatementRequests {
     public void execute(Exchange exchange) throws InterruptedException {
         StatementAudit statementAudit = new StatementAudit(audit, Actor.of(exchange));
         serve(exchange, exchange.isStrict(), (body, job) -> runner.run(body, job, statementAudit));
+    }
+
+    /** Whether the body of a request to {@code execute} was read ahead, and its statement changes nothing. */
+    public static boolean isKnownToRead(Exchange exchange) {
+        if (RequestBody.buffered(exchange.request()) == null) {
+            return false;
+        }
+        try (BodyBudget.Share memory = exchange.bodyMemory()) {
+            Value body = exchange.bodyFormat().parse(exchange.readBytes(memory));
+            return ServedOpenDatabase.typeOfText(ExecuteRequest.of(body).statement()) == QueryType.SELECT;
+        } catch (Refusal | IbidException malformed) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** Sends what {@link #run} returns, in the format that the client accepts. */

@@ -6,15 +6,24 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /api/v5/audit?limit=N&before=ID}: the latest entries of the audit log, as far as the key may see them. */
 public final class AuditHandler {
     private static final long DEFAULT_LIMIT = 100;
 
     private final AuditLog log;
+    private final Function<String, Map<String, @Nullable Value>> askOthers;
 
-    public AuditHandler(AuditLog log) {
+    /** @param askOthers gives the response of each other server of a cluster to a request, by address; null for one that fails */
+    public AuditHandler(AuditLog log, Function<String, Map<String, @Nullable Value>> askOthers) {
+        this.askOthers = askOthers;
         this.log = log;
     }
 
@@ -26,14 +35,40 @@ public final class AuditHandler {
                     "limit must be at most " + AUDIT_PAGE_ENTRIES.value() + "; use before=ID for earlier entries");
         }
         boolean showsAll = exchange.addressesWholeServer();
-        Value database = Value.of(exchange.database().id());
-        List<Value> entries = log.latest(
-                (int) limit,
-                positive(exchange, "before", Long.MAX_VALUE),
-                entry -> showsAll || entry.get("database").equals(database));
+        Value database = Value.of(exchange.databaseId());
+        long before = positive(exchange, "before", Long.MAX_VALUE);
+        List<Value> own = log.latest(
+                (int) limit, before, entry -> showsAll || entry.get("database").equals(database));
+        String target = (showsAll ? "" : "/" + exchange.databaseId()) + "/api/v5/audit?limit=" + limit
+                + (before == Long.MAX_VALUE ? "" : "&before=" + before);
         exchange.sendJson(
                 200,
-                Value.Struct.builder().put("items", new Value.Array(entries)).build());
+                merge(own, exchange.principal().equals(Principal.SERVER) ? Map.of() : askOthers.apply(target), (int)
+                        limit));
+    }
+
+    /** Each server of a cluster records what it has served itself. Ids are times, so they order the entries of all. */
+    private static Value merge(List<Value> own, Map<String, @Nullable Value> others, int limit) {
+        List<Value> entries = new ArrayList<>(own);
+        List<Value> unreachable = new ArrayList<>();
+        others.forEach((address, response) -> {
+            if (response instanceof Value.Struct page && page.get("items") instanceof Value.Array(List<Value> items)) {
+                entries.addAll(items);
+            } else {
+                unreachable.add(Value.of(address));
+            }
+        });
+        entries.sort(Comparator.comparingLong(entry ->
+                entry instanceof Value.Struct fields && fields.get("id") instanceof Value.Int(long id) ? id : 0));
+        Value.Struct.Builder page = Value.Struct.builder()
+                .put(
+                        "items",
+                        new Value.Array(
+                                List.copyOf(entries.subList(Math.max(0, entries.size() - limit), entries.size()))));
+        if (!unreachable.isEmpty()) {
+            page.put("unreachableServers", new Value.Array(unreachable));
+        }
+        return page.build();
     }
 
     private static long positive(Exchange exchange, String name, long otherwise) {

@@ -9,6 +9,7 @@ import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the principal of a request by its {@code Authorization} header: {@code Bearer CREDENTIAL}, or the bare credential. */
@@ -26,32 +27,51 @@ public final class Authentication implements Filter {
         Principal verify(HostedDatabase database, String credential);
     }
 
+    private final Predicate<String> isOperatorKey;
     private final List<Verifier> verifiers;
 
-    public Authentication(List<Verifier> verifiers) {
+    public Authentication(Predicate<String> isOperatorKey, List<Verifier> verifiers) {
+        this.isOperatorKey = isOperatorKey;
         this.verifiers = List.copyOf(verifiers);
     }
 
     @Override
     public void apply(Exchange exchange, Runnable next) {
         Route route = exchange.route();
-        if (route != null && route.role() != Role.NONE) {
-            exchange.authenticateAs(verify(exchange.database(), exchange.header(HeaderNames.AUTHORIZATION)));
+        if (route != null && route.role() != Role.NONE && exchange.principal().role() == Role.NONE) {
+            exchange.authenticateAs(verify(exchange));
         }
         next.run();
     }
 
-    private Principal verify(HostedDatabase database, @Nullable String authorization) {
+    /** Whether the request has the operator key, which can be verified without a database. */
+    public boolean isOperator(Exchange exchange) {
+        String credential = credential(exchange);
+        return credential != null && isOperatorKey.test(credential);
+    }
+
+    private static @Nullable String credential(Exchange exchange) {
+        String authorization = exchange.header(HeaderNames.AUTHORIZATION);
         if (authorization == null) {
+            return null;
+        }
+        String text = authorization.strip();
+        return text.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? text.substring(SCHEME.length()).strip()
+                : text;
+    }
+
+    private Principal verify(Exchange exchange) {
+        String credential = credential(exchange);
+        if (credential == null) {
             throw Failure.unauthorized("missing API key; send the header Authorization: Bearer KEY")
                     .refusal();
         }
-        String credential = authorization.strip();
-        if (credential.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            credential = credential.substring(SCHEME.length()).strip();
+        if (isOperatorKey.test(credential)) {
+            return Principal.OPERATOR;
         }
         for (Verifier verifier : verifiers) {
-            Principal principal = verifier.verify(database, credential);
+            Principal principal = verifier.verify(exchange.database(), credential);
             if (principal != null) {
                 return principal;
             }

@@ -14,7 +14,6 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.peer.transport.PublicPoint;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.text.ParseException;
@@ -29,26 +28,27 @@ import java.util.UUID;
 /**
  * The challenges by which a device proves at its login that it has the private half of its peer key. Each can be used once.
  *
- * <p>Anybody may ask for a challenge, so issuing one costs an HMAC and no memory. The key lives in memory, like the list of used challenges,
- * so a restart cannot make a used one valid again. Thread-safe.
+ * <p>Anybody may ask for a challenge, so issuing one costs an HMAC and no memory. The list of used challenges lives in memory. A single
+ * server draws its key at each start, so a restart cannot make a used one valid again. The servers of a cluster share theirs, so a leader accepts
+ * no challenge from before its term. Thread-safe.
  */
 final class Challenges {
-    private final byte[] key = new byte[32];
-    private final ECPublicKey curve;
+    private static final String ISSUED_AT_MS = "ms";
+
+    private final byte[] key;
     private final InstantSource clock;
     /** The expiry of each used challenge by its id, in the order of use. */
     private final SequencedMap<String, Instant> used = new LinkedHashMap<>();
 
-    /** @param curve any key on the curve of peer keys */
-    Challenges(ECPublicKey curve, InstantSource clock) {
-        this.curve = curve;
+    Challenges(byte[] key, InstantSource clock) {
+        this.key = key.clone();
         this.clock = clock;
-        new SecureRandom().nextBytes(key);
     }
 
     String issue() {
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
                 .jwtID(UUID.randomUUID().toString())
+                .claim(ISSUED_AT_MS, clock.millis())
                 .expirationTime(Date.from(clock.instant().plusMillis(LOGIN_CHALLENGE_LIFE_MS.value())))
                 .build();
         SignedJWT challenge = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims);
@@ -60,11 +60,20 @@ final class Challenges {
         return challenge.serialize();
     }
 
-    /** Checks a device's signature of a challenge, and marks the challenge as used. */
-    void redeem(String challenge, String signature, PeerKey device) throws LoginException {
+    /**
+     * Checks a device's signature of a challenge, and marks the challenge as used.
+     *
+     * @param curve any key on the curve of peer keys
+     * @param termStartMs when this server began to lead the database; 0 on a single server
+     */
+    void redeem(String challenge, String signature, PeerKey device, ECPublicKey curve, long termStartMs)
+            throws LoginException {
         JWTClaimsSet claims = verify(challenge);
-        if (!isSigned(challenge, signature, device)) {
+        if (!isSigned(challenge, signature, device, curve)) {
             throw LoginException.rejected("the challenge is not signed with the peer key");
+        }
+        if (claims.getClaim(ISSUED_AT_MS) instanceof Number issuedAtMs && issuedAtMs.longValue() < termStartMs) {
+            throw LoginException.unavailable("the challenge is older than the database's leader; request a new one");
         }
         markUsed(claims.getJWTID(), claims.getExpirationTime().toInstant());
     }
@@ -81,7 +90,7 @@ final class Challenges {
         }
     }
 
-    private boolean isSigned(String challenge, String signature, PeerKey device) {
+    private static boolean isSigned(String challenge, String signature, PeerKey device, ECPublicKey curve) {
         try {
             Signature verifier = Signature.getInstance("SHA256withECDSA");
             verifier.initVerify(PublicPoint.key(device.bytes(), curve));

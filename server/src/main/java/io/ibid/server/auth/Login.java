@@ -20,8 +20,10 @@ import io.ibid.server.http.Limit;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
 import java.io.InputStream;
+import java.security.SecureRandom;
 import java.security.interfaces.ECPublicKey;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,13 +41,38 @@ public final class Login {
     private final Databases databases;
     private final PerDatabase<DeviceCredentials> credentials;
     private final Challenges challenges;
+    private final PerDatabase<Long> termStartMs;
     private final Rejections rejections = new Rejections();
 
-    public Login(Databases databases, PerDatabase<DeviceCredentials> credentials, InstantSource clock) {
+    /** @param sharedKey signs the challenges of all servers of a cluster; null on a single server */
+    public Login(
+            Databases databases,
+            PerDatabase<DeviceCredentials> credentials,
+            InstantSource clock,
+            byte @Nullable [] sharedKey) {
         this.databases = databases;
         this.credentials = credentials;
-        this.challenges = new Challenges(
-                (ECPublicKey) databases.main().open().deviceKeys().getPublic(), clock);
+        this.challenges = new Challenges(sharedKey != null ? sharedKey : randomKey(), clock);
+        this.termStartMs = databases.attach(database -> sharedKey != null ? clock.millis() : 0L);
+    }
+
+    private static byte[] randomKey() {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        return key;
+    }
+
+    /** The id of the database whose leader must serve a login. The body is kept for {@link #login}, which reports what is wrong with it. */
+    public static String databaseOf(Exchange exchange, Databases databases) throws InterruptedException {
+        if (exchange.namesDatabase()) {
+            return exchange.databaseId();
+        }
+        RequestBody.buffer(exchange.request(), new Limit(LOGIN_REQUEST_BYTES, null), Login::invalidBody);
+        return Objects.requireNonNullElse(databases.resolveCurrent(databaseId(body(exchange))), exchange.databaseId());
+    }
+
+    private static String databaseId(Value.Struct body) {
+        return text(body, "databaseID").isEmpty() ? text(body, "appID") : text(body, "databaseID");
     }
 
     public void challenge(Exchange exchange) {
@@ -69,7 +96,12 @@ public final class Login {
                 throw LoginException.rejected("peerKey is missing, or is not a peer key");
             }
             client = device + " at " + client;
-            challenges.redeem(text(body, "challenge"), text(body, "signature"), device);
+            challenges.redeem(
+                    text(body, "challenge"),
+                    text(body, "signature"),
+                    device,
+                    (ECPublicKey) database.open().deviceKeys().getPublic(),
+                    termStartMs.of(database));
             Value.Struct response = credentials
                     .of(database)
                     .logIn(
@@ -122,20 +154,19 @@ public final class Login {
 
     /** The database that the body names. It must agree with the URL, if that names one. */
     private HostedDatabase database(Exchange exchange, Value.Struct body) throws LoginException {
-        String id = text(body, "databaseID").isEmpty() ? text(body, "appID") : text(body, "databaseID");
+        String id = databaseId(body);
         String addressed = exchange.database().id();
         if (exchange.namesDatabase() && !id.equals(addressed)) {
             String reason = "the URL names the database \"" + addressed + "\", but the login is for " + quote(id);
             throw LoginException.unknownDatabase(Status.NOT_FOUND_404, reason);
         }
-        HostedDatabase database = databases.find(id);
-        if (database == null || !database.id().equals(id)) {
+        if (!id.equals(databases.resolve(id))) {
             throw LoginException.unknownDatabase(
                     Status.UNAUTHORIZED_401,
                     "this server has no database " + quote(id) + "; it serves \"" + addressed
                             + "\" (set with --database)");
         }
-        return database;
+        return databases.require(id);
     }
 
     /** Quotes a stranger's text for the log: short, and on one line. */

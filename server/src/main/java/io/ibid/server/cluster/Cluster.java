@@ -1,9 +1,11 @@
 package io.ibid.server.cluster;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.auth.ApiKey;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,12 @@ public interface Cluster {
     /** Starts to lead and follow databases. The server calls it once, when its ports are open. It need not wait for a leader. */
     void join(Member member);
 
+    /** Hands this server's databases over to the other servers, unless it is the last one. The server calls it when it begins to drain. */
+    void handOver();
+
     /**
-     * Hands this server's databases over to the other servers, and returns once each is {@linkplain Member#release released}. The server
-     * calls it when it drains or closes, also after a failed start. Idempotent.
+     * Stops leading, and returns once each database is {@linkplain Member#release released}. The server
+     * calls it when it closes, also after a failed start. Idempotent.
      */
     void leave();
 
@@ -61,6 +66,9 @@ public interface Cluster {
      * @return false if there is no such database
      */
     boolean drop(String databaseId);
+
+    /** Holds every database for a backup, the main one first, whichever servers lead them. The caller closes the sources. */
+    List<BackupSource> backupSources();
 
     /** The operator key of all servers; null until one is set. */
     @Nullable

@@ -1,6 +1,7 @@
 package io.ibid.server.cluster;
 
 import io.ibid.peer.runtime.OpenDatabase;
+import java.time.Duration;
 
 /** This server, as its {@link Cluster} sees it. Thread-safe; the calls for one database must not overlap. */
 public interface Member {
@@ -21,4 +22,15 @@ public interface Member {
      * leader, running statements get a moment to finish, and then the sessions of devices end. Does nothing for a database that is not served.
      */
     void release(String databaseId);
+
+    /** The response of another server. */
+    record Reply(int status, String body) {}
+
+    /**
+     * Calls a route of another server with the operator's rights. That server serves it itself, whether it leads anything or not.
+     *
+     * @param target the path and the query
+     * @throws IbidException {@code cluster/unavailable} if no response comes in time
+     */
+    Reply get(String address, String target, Duration timeout);
 }

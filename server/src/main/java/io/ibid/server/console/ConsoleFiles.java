@@ -68,7 +68,7 @@ public final class ConsoleFiles implements Filter {
     }
 
     private boolean matches(Matcher path) {
-        return path.matches() && (path.group("database") == null || databases.find(path.group("database")) != null);
+        return path.matches() && (path.group("database") == null || databases.resolve(path.group("database")) != null);
     }
 
     private boolean trySendPage(Exchange exchange, String path) {

@@ -7,107 +7,129 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The databases of a server. The main database belongs to whoever started the server, and stays open after it. Thread-safe. */
-public final class Databases implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Databases.class);
+/**
+ * The databases of a server. A database is <em>hosted</em> while it is open in this process, with the state of each feature. A single server
+ * hosts all its databases; a server of a cluster hosts those that it leads. Thread-safe.
+ */
+public abstract class Databases implements AutoCloseable {
     private static final Pattern IPV4_HOST = Pattern.compile("[0-9.]+(:[0-9]*)?");
+
     /** The first segments of routes, and a host name that would take over the requests for the main database. */
     private static final Set<String> RESERVED =
             Set.of("_ditto", "api", "docs", "health", "localhost", "metrics", "ready");
 
-    private final HostedDatabase main;
-    private final DatabaseCatalog catalog;
+    private final DatabaseOptions mainOptions;
+
     /** By id, ignoring case, as host names and some file systems do. */
     private final NavigableMap<String, HostedDatabase> hosted =
             new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
-    /** Why each listed database that is not hosted failed to open. */
-    private final NavigableMap<String, String> unavailable = new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
-
-    /** Held while databases open and close. It guards the catalog and the fields below. */
-    private final ReentrantLock changes = new ReentrantLock();
 
     private final List<PerDatabase<?>> features = new ArrayList<>();
-    private boolean closed;
 
-    public Databases(OpenDatabase main) {
-        this.main = new HostedDatabase(main);
-        this.catalog = new DatabaseCatalog(main);
-        hosted.put(main.databaseId(), this.main);
+    protected Databases(DatabaseOptions mainOptions) {
+        this.mainOptions = mainOptions;
     }
 
     /**
-     * Gives each database, present and future, a state of a feature. States open in the order of these calls, so an opener may use earlier
-     * ones. A state that is {@link AutoCloseable} is closed before its database. Call this only while the server starts, before {@link #openListed}.
+     * Gives each hosted database, present and future, a state of a feature. States open in the order of these calls, so an opener may use
+     * earlier ones. A state that is {@link AutoCloseable} is closed before its database. Call this only while the server starts.
      */
     public <T> PerDatabase<T> attach(Function<HostedDatabase, T> opener) {
         PerDatabase<T> feature = new PerDatabase<>(opener);
         features.add(feature);
-        feature.openFor(main);
+        hosted.values().forEach(feature::openFor);
         return feature;
     }
 
-    /** The database of requests that name none. */
-    public HostedDatabase main() {
-        return main;
+    /** Called once, when all features are attached. */
+    public void start() {}
+
+    /** The id of the database of requests that name none. */
+    public String mainId() {
+        return mainOptions.databaseId();
     }
 
-    /** All open databases, ordered by id. */
+    /** Whether this is a server, and not a peer with an HTTP port. */
+    public boolean isServer() {
+        return mainOptions.server();
+    }
+
+    /** @throws Refusal 503 if the main database is not hosted */
+    public HostedDatabase main() {
+        return require(mainId());
+    }
+
+    /** The hosted databases, ordered by id. */
     public List<HostedDatabase> all() {
         return List.copyOf(hosted.values());
     }
 
-    /** The error of each database that could not be opened, by id. */
-    public Map<String, String> unavailable() {
-        return Map.copyOf(unavailable);
-    }
-
-    /**
-     * The database with this id, ignoring case, if there is one.
-     *
-     * @throws Refusal 503 if it could not be opened
-     */
-    public @Nullable HostedDatabase find(String id) {
-        if (unavailable.containsKey(id)) {
-            throw new Failure(
-                            503,
-                            "http/unavailable",
-                            "the database " + id + " could not be opened; see the server's log")
-                    .refusal();
-        }
+    /** The hosted database with this id, ignoring case. */
+    public @Nullable HostedDatabase hosted(String id) {
         return hosted.get(id);
     }
 
-    /** Runs a short task during which no database is created or dropped. */
-    public void whileUnchanged(Runnable task) {
-        changes.lock();
-        try {
-            task.run();
-        } finally {
-            changes.unlock();
+    /** @throws Refusal 503 if the database is not hosted */
+    public HostedDatabase require(String id) {
+        HostedDatabase database = hosted.get(id);
+        if (database == null) {
+            throw notHosted(id);
         }
+        return database;
     }
 
-    public boolean hasOnlyMain() {
-        return hosted.size() == 1;
+    public static Refusal notHosted(String id) {
+        return Failure.unavailable("the database " + id + " is not open on this server")
+                .refusal();
     }
 
-    /** The database that the first label of a {@code Host} header names, if any. */
-    public @Nullable HostedDatabase findByHost(@Nullable String host) {
+    /** The ids of all databases, hosted or not. */
+    public abstract Collection<String> ids();
+
+    /** As {@link #ids}, with every creation and drop that has finished on any server. May block. */
+    public Collection<String> currentIds() {
+        return ids();
+    }
+
+    /** The error of each database that could not be opened, by id. */
+    public abstract Map<String, String> unavailable();
+
+    /** The id of the database that has this one, ignoring case, as it was spelled at its creation. */
+    protected abstract @Nullable String spellingOf(String id);
+
+    /**
+     * See {@link #spellingOf}.
+     *
+     * @throws Refusal 503 if the database could not be opened
+     */
+    public @Nullable String resolve(String id) {
+        return spellingOf(id);
+    }
+
+    /** As {@link #resolve}, but also finds a database that another server has only just created. May block. */
+    public @Nullable String resolveCurrent(String id) {
+        return resolve(id);
+    }
+
+    /** The id of the database that the first label of a {@code Host} header names, if any. */
+    public @Nullable String resolveHost(@Nullable String host) {
         if (host == null) {
             return null;
         }
@@ -116,102 +138,20 @@ public final class Databases implements AutoCloseable {
             end++;
         }
         String label = host.substring(0, end);
-        boolean isKnown = hosted.containsKey(label) || unavailable.containsKey(label);
-        return isKnown && !IPV4_HOST.matcher(host).matches() ? find(label) : null;
+        return spellingOf(label) != null && !IPV4_HOST.matcher(host).matches() ? resolve(label) : null;
     }
 
-    /** Opens the further databases of a server. One that fails to open does not keep the others from being served. */
-    public void openListed() {
-        if (!main.open().options().server()) {
-            return;
-        }
-        catalog.dropped().forEach(this::deleteOrLog);
-        for (String id : catalog.listed()) {
-            try {
-                open(id);
-            } catch (IbidException e) {
-                LOG.error("Cannot open the database {}: {}", id, e.getMessage());
-                unavailable.put(id, String.valueOf(e.getMessage()));
-            }
-        }
-    }
-
-    private HostedDatabase open(String id) {
-        main.open().hideRecentErrors();
-        OpenDatabase opened = catalog.open(id);
-        opened.hideRecentErrors();
-        HostedDatabase database = new HostedDatabase(opened);
-        try {
-            features.forEach(feature -> feature.openFor(database));
-            opened.mesh().introduce(Device.described(Device.name(), PeerDescription.NO_METADATA));
-            opened.sync().start(List.of(), List.of());
-        } catch (RuntimeException e) {
-            database.close();
-            throw e;
-        }
-        hosted.put(id, database);
-        return database;
-    }
+    /** Whether requests for a database can be served now, here or by its leader. */
+    public abstract boolean isServed(String id);
 
     /**
      * Creates a database, durably, and starts to serve it.
      *
+     * @return its id, in which a UUID has lower case
      * @throws IbidException {@code validation/invalid} for an id that is malformed or reserved
      * @throws Refusal 409 if the id or its folder is taken, or the server has too many databases
      */
-    public HostedDatabase create(String requestedId) {
-        String id = validId(requestedId);
-        changes.lock();
-        try {
-            requireRoomFor(id);
-            catalog.add(id);
-            try {
-                return open(id);
-            } catch (RuntimeException e) {
-                catalog.drop(id);
-                deleteOrLog(id);
-                throw e;
-            }
-        } finally {
-            changes.unlock();
-        }
-    }
-
-    private String validId(String id) {
-        String problem = "cannot create the database " + id + ": ";
-        if (!main.open().options().server()) {
-            throw new IbidException(
-                    ErrorCode.VALIDATION, problem + "a peer has only one database; start a server with serve");
-        }
-        if (RESERVED.contains(id.toLowerCase(Locale.ROOT))) {
-            throw new IbidException(
-                    ErrorCode.VALIDATION, problem + "the id is reserved, because URLs use it for something else");
-        }
-        return main.open().options().sibling(id).databaseId();
-    }
-
-    private void requireRoomFor(String id) {
-        requireOpen();
-        String problem = "cannot create the database " + id + ": ";
-        String existing = spellingOf(id);
-        if (existing != null) {
-            String cause =
-                    existing.equals(id) ? "it exists already" : "its id differs only by case from that of " + existing;
-            throw Failure.conflict(problem + cause).refusal();
-        }
-        if (DATABASES.isReachedBy(hosted.size() + unavailable.size())) {
-            throw Failure.conflict(problem + "a server may have " + DATABASES.value() + " databases; drop one first")
-                    .refusal();
-        }
-    }
-
-    /** The id of an existing database that equals this one, ignoring case. */
-    private @Nullable String spellingOf(String id) {
-        if (hosted.containsKey(id)) {
-            return hosted.floorKey(id);
-        }
-        return unavailable.containsKey(id) ? unavailable.floorKey(id) : null;
-    }
+    public abstract String create(String requestedId) throws InterruptedException;
 
     /**
      * Ends the requests and sessions of a database, and deletes its data.
@@ -219,60 +159,88 @@ public final class Databases implements AutoCloseable {
      * @return its id, as it was spelled at its creation
      * @throws Refusal 404 if there is no such database, 409 for the main one
      */
-    public String drop(String requestedId) {
-        changes.lock();
-        try {
-            requireOpen();
-            String problem = "cannot drop the database " + requestedId + ": ";
-            String id = spellingOf(requestedId);
-            if (id == null) {
-                throw Failure.notFound(problem + "this server has no such database")
-                        .refusal();
-            }
-            if (id.equals(main.id())) {
-                throw Failure.conflict(problem + "it is the server's main database, which holds the list of the others")
-                        .refusal();
-            }
-            catalog.drop(id);
-            unavailable.remove(id);
-            HostedDatabase database = hosted.remove(id);
-            if (database != null) {
-                database.close();
-            }
-            catalog.delete(id);
-            return id;
-        } finally {
-            changes.unlock();
-        }
-    }
+    public abstract String drop(String requestedId);
 
-    private void deleteOrLog(String id) {
-        try {
-            catalog.delete(id);
-        } catch (IbidException e) {
-            LOG.error("Cannot delete the database {}: {}", id, e.getMessage());
-        }
-    }
-
-    private void requireOpen() {
-        if (closed) {
-            throw new IbidException(ErrorCode.STORE_CLOSED, "the server is stopping");
-        }
-    }
+    /** Holds every database for a backup, the main one first. The caller closes the sources. */
+    public abstract List<BackupSource> backupSources();
 
     @Override
-    public void close() {
-        changes.lock();
+    public abstract void close();
+
+    /** Hosts a database whose features are attached later. */
+    protected final void hostFirst(OpenDatabase main) {
+        hosted.put(main.databaseId(), new HostedDatabase(main));
+    }
+
+    /** Opens the states of all features and starts sync. If that fails, the states are closed, and the database stays open. */
+    protected final HostedDatabase host(OpenDatabase opened) {
+        HostedDatabase database = new HostedDatabase(opened);
         try {
-            closed = true;
-            for (HostedDatabase database : hosted.values()) {
-                if (!database.equals(main)) {
-                    database.close();
-                }
-            }
-            main.closeStates();
-        } finally {
-            changes.unlock();
+            features.forEach(feature -> feature.openFor(database));
+            opened.mesh().introduce(Device.described(Device.name(), PeerDescription.NO_METADATA));
+            opened.sync().start(List.of(), List.of());
+        } catch (RuntimeException e) {
+            database.closeStates();
+            throw e;
         }
+        hosted.put(database.id(), database);
+        return database;
+    }
+
+    /** Closes the states of a database, if it is hosted. The database itself stays open. */
+    protected final void unhost(String id) {
+        HostedDatabase database = hosted.remove(id);
+        if (database != null) {
+            database.closeStates();
+        }
+    }
+
+    /** Checks that a database with this id can be created, and returns the id as the database would spell it. */
+    protected final String newId(String requestedId) {
+        String problem = "cannot create the database " + requestedId + ": ";
+        if (!isServer()) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION, problem + "a peer has only one database; start a server with serve");
+        }
+        if (RESERVED.contains(requestedId.toLowerCase(Locale.ROOT))) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION, problem + "the id is reserved, because URLs use it for something else");
+        }
+        String id = mainOptions.sibling(requestedId).databaseId();
+        if (spellingOf(id) != null) {
+            throw taken(id);
+        }
+        if (DATABASES.isReachedBy(ids().size())) {
+            throw Failure.conflict(problem + "a server may have " + DATABASES.value() + " databases; drop one first")
+                    .refusal();
+        }
+        return id;
+    }
+
+    protected final Refusal taken(String id) {
+        String existing = Objects.requireNonNullElse(spellingOf(id), id);
+        String cause =
+                existing.equals(id) ? "it exists already" : "its id differs only by case from that of " + existing;
+        return Failure.conflict("cannot create the database " + id + ": " + cause)
+                .refusal();
+    }
+
+    /** Checks that a database can be dropped, and returns its id as it was spelled at its creation. */
+    protected final String droppableId(String requestedId) {
+        String id = spellingOf(requestedId);
+        if (id == null) {
+            throw nothingToDrop(requestedId);
+        }
+        if (id.equals(mainId())) {
+            throw Failure.conflict("cannot drop the database " + requestedId
+                            + ": it is the server's main database, which holds the list of the others")
+                    .refusal();
+        }
+        return id;
+    }
+
+    protected static Refusal nothingToDrop(String id) {
+        return Failure.notFound("cannot drop the database " + id + ": this server has no such database")
+                .refusal();
     }
 }

@@ -16,6 +16,7 @@ public final class HostedDatabase {
     private final OpenDatabase database;
     private final Map<PerDatabase<?>, Object> states = new ConcurrentHashMap<>();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    private volatile boolean isReleased;
 
     HostedDatabase(OpenDatabase database) {
         this.database = database;
@@ -41,14 +42,14 @@ public final class HostedDatabase {
         return Objects.requireNonNull(states.get(feature), "the state of a feature was requested before it was opened");
     }
 
-    /** Closes the features' states and the database. A failure is logged, so that other databases are still closed. */
-    void close() {
-        closeables.addLast(database);
-        closeStates();
+    /** Whether the server has stopped serving it, because it was dropped or has another leader. Its keys are invalid then. */
+    public boolean isReleased() {
+        return isReleased;
     }
 
     /** Closes the features' states, the newest first. The database stays open. */
     void closeStates() {
+        isReleased = true;
         while (!closeables.isEmpty()) {
             try {
                 closeables.pop().close();

@@ -59,7 +59,7 @@ public final class RateLimit implements Filter {
         if (principal.role() == Role.NONE) {
             return null;
         }
-        return principal.role() == Role.OPERATOR ? "" : exchange.database().id() + "/" + principal.name();
+        return principal.role() == Role.OPERATOR ? "" : exchange.databaseId() + "/" + principal.name();
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class RepeatedRequests implements Filter {
 
     private static UUID digest(Exchange exchange, String id) {
         String scoped =
-                String.join("\n", exchange.database().id(), exchange.principal().name(), id);
+                String.join("\n", exchange.databaseId(), exchange.principal().name(), id);
         return UUID.nameUUIDFromBytes(scoped.getBytes(UTF_8));
     }
 

@@ -21,8 +21,17 @@ public record TrafficPolicy(
         @Nullable Rate perKey) {
     public static final TrafficPolicy DEFAULT = new TrafficPolicy(List.of(Cors.ANY), List.of(), null, null);
 
-    /** What enforces a policy for one server. */
-    public record Guards(List<Filter> beforeAuthentication, List<Filter> afterAuthentication, UpgradeGuard upgrades) {}
+    /**
+     * What enforces a policy for one server.
+     *
+     * @param onForwarded in place of {@code beforeAuthentication}, for a request that another server forwards. Its address is limited on the
+     *     leader too, so a client gains nothing by spreading its requests over the servers.
+     */
+    public record Guards(
+            List<Filter> beforeAuthentication,
+            List<Filter> onForwarded,
+            List<Filter> afterAuthentication,
+            UpgradeGuard upgrades) {}
 
     /** CORS precedes the limit, so that a page can read a 429. An address has one limit for its requests and its WebSockets. */
     public Guards newGuards() {
@@ -33,11 +42,14 @@ public record TrafficPolicy(
         }
         before.add(new Cors(origins));
         UpgradeGuard upgrades = UpgradeGuard.NONE;
+        List<Filter> onForwarded = new ArrayList<>();
         if (perAddress != null) {
             RateLimit limit = RateLimit.perAddress(perAddress);
             before.add(limit);
+            onForwarded.add(limit);
             upgrades = (connected, headers) -> limit.count(forwarded.client(connected, headers));
         }
-        return new Guards(before, perKey == null ? List.of() : List.of(RateLimit.perKey(perKey)), upgrades);
+        return new Guards(
+                before, onForwarded, perKey == null ? List.of() : List.of(RateLimit.perKey(perKey)), upgrades);
     }
 }

@@ -37,6 +37,24 @@ public record Failure(int status, String code, String description, Map<String, S
         return new Failure(401, ErrorCode.AUTHENTICATION_FAILED.text(), description).with("WWW-Authenticate", "Bearer");
     }
 
+    /** The request has had no effect, and may be sent again. */
+    public static Failure unavailable(String problem) {
+        return new Failure(
+                        503,
+                        ErrorCode.CLUSTER_UNAVAILABLE.text(),
+                        problem + "; nothing was changed, try again in a moment")
+                .with("Retry-After", "1");
+    }
+
+    /** The request may have taken effect. */
+    public static Failure outcomeUnknown(String problem) {
+        return new Failure(
+                504,
+                ErrorCode.CLUSTER_OUTCOME_UNKNOWN.text(),
+                problem
+                        + "; the outcome is unknown, so check whether the request has taken effect before you repeat it");
+    }
+
     public static Failure conflict(String description) {
         return new Failure(409, "http/conflict", description);
     }
@@ -66,6 +84,9 @@ public record Failure(int status, String code, String description, Map<String, S
             LOG.error("A request failed", cause);
         }
         Failure failure = new Failure(status, known.code().text(), String.valueOf(known.getMessage()));
+        if (known.code() == ErrorCode.CLUSTER_UNAVAILABLE) {
+            return failure.with("Retry-After", "1");
+        }
         return status == 401 ? failure.with("WWW-Authenticate", "Bearer") : failure;
     }
 
@@ -96,7 +117,8 @@ public record Failure(int status, String code, String description, Map<String, S
                     VALIDATION,
                     SDK_UNSUPPORTED -> 400;
             case PERMISSION_DENIED -> 401;
-            case STORE_CLOSED -> 503;
+            case STORE_CLOSED, CLUSTER_UNAVAILABLE -> 503;
+            case CLUSTER_OUTCOME_UNKNOWN -> 504;
             default -> 500;
         };
     }

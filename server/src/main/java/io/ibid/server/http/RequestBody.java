@@ -8,17 +8,94 @@ import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.Threshold;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the body of a request, up to a limit. */
 public final class RequestBody {
     /** The rest of a refused body. It is kept in the request's context until the response is sent. */
     private record Unread(InputStream in) {}
 
+    /** A body that was read ahead, still compressed. It is kept in the request's context. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Buffered(byte[] bytes) {}
+
     private RequestBody() {}
+
+    /** A body as it was sent, still compressed. Every failure of the client is a {@link Refusal}. */
+    public interface Raw {
+        /** As {@link InputStream#read(byte[])}. */
+        int read(byte[] piece);
+    }
+
+    /** Negative if the body is chunked. */
+    public static long declaredLength(ServerRequest request) {
+        return request.headers().contains(HeaderNames.TRANSFER_ENCODING)
+                ? -1
+                : request.headers().contentLength().orElse(0);
+    }
+
+    /** Reads a body of a declared length ahead, unless it exceeds the threshold. It can then be read any number of times. */
+    public static void bufferIfSmall(ServerRequest request, Threshold bytesMax) {
+        long length = declaredLength(request);
+        if (length >= 0 && !bytesMax.isExceededBy(length)) {
+            try {
+                request.context().register(new Buffered(open(request).readAllBytes()));
+            } catch (IOException | RuntimeException e) {
+                throw closing(malformed());
+            }
+        }
+    }
+
+    /** Reads any body ahead, as {@link #stream} would read it. */
+    public static void buffer(ServerRequest request, Limit limit, Supplier<Failure> tooLarge)
+            throws InterruptedException {
+        request.context().register(new Buffered(stream(request, limit, tooLarge, false, InputStream::readAllBytes)));
+    }
+
+    /** The body that was read ahead; null if there is none. */
+    public static byte @Nullable [] buffered(ServerRequest request) {
+        return request.context().get(Buffered.class).map(Buffered::bytes).orElse(null);
+    }
+
+    /** Opens a body to pass it on. If the connection is closed after the response, its rest is discarded first. */
+    public static Raw raw(ServerRequest request, Limits limits) {
+        InputStream in = open(request);
+        ChunkLimit.expect(limits.payloadBytes().value());
+        request.context().register(new Unread(in));
+        return piece -> {
+            try {
+                return in.read(piece);
+            } catch (IOException | RuntimeException e) {
+                throw closing(isHuge(e) ? limits.bodyTooLarge() : malformed());
+            }
+        };
+    }
+
+    /** Never to be closed: its close would read on, to an end that may never come. */
+    private static InputStream open(ServerRequest request) {
+        if (!request.content().hasEntity()) {
+            return InputStream.nullInputStream();
+        }
+        byte[] buffered = request.content().consumed() ? buffered(request) : null;
+        return buffered != null
+                ? new ByteArrayInputStream(buffered)
+                : request.content().inputStream();
+    }
+
+    /** The web server reports a broken chunk by whatever its parser threw, and refuses a huge one itself. */
+    private static boolean isHuge(Exception failure) {
+        return failure instanceof RequestException refused && refused.status().code() == 413;
+    }
+
+    private static Failure malformed() {
+        return new Failure(400, "http/bad-request", "the body is truncated or its chunks are malformed");
+    }
 
     /** Reads a body to its end. */
     public interface Reader<T> {
@@ -40,35 +117,31 @@ public final class RequestBody {
      */
     public static <T> T stream(ServerRequest request, Limit limit, Supplier<Failure> tooLarge, Reader<T> reader)
             throws InterruptedException {
+        return stream(request, limit, tooLarge, request.headers().contains(HeaderNames.CONTENT_ENCODING), reader);
+    }
+
+    private static <T> T stream(
+            ServerRequest request, Limit limit, Supplier<Failure> tooLarge, boolean inflates, Reader<T> reader)
+            throws InterruptedException {
         boolean isTooLarge =
                 limit.isExceededBy(request.headers().contentLength().orElse(-1));
         if (isTooLarge && request.headers().contains(HeaderValues.EXPECT_100)) {
             throw closing(tooLarge.get());
         }
-        // Not closed: its close would read on, to an end that may never come.
-        InputStream in =
-                request.content().hasEntity() ? request.content().inputStream() : InputStream.nullInputStream();
+        InputStream in = open(request);
         try {
             if (isTooLarge) {
                 throw tooLarge.get().refusal();
             }
             ChunkLimit.expect(limit.value());
             InputStream body = new BoundedStream(in, limit, tooLarge);
-            boolean isCompressed =
-                    request.content().hasEntity() && request.headers().contains(HeaderNames.CONTENT_ENCODING);
+            boolean isCompressed = request.content().hasEntity() && inflates;
             return reader.read(isCompressed ? new BoundedStream(GzipDecoding.inflating(body), limit, tooLarge) : body);
         } catch (Refusal | IbidException e) {
             request.context().register(new Unread(in));
             throw closing(Failure.of(e, Deadline.ofRequest()));
         } catch (IOException | RuntimeException e) {
-            // The web server reports a broken chunk by whatever its parser threw, and refuses a huge one itself.
-            boolean isHuge =
-                    e instanceof RequestException refused && refused.status().code() == 413;
-            throw closing(
-                    isHuge
-                            ? tooLarge.get()
-                            : new Failure(
-                                    400, "http/bad-request", "the body is truncated or its chunks are malformed"));
+            throw closing(isHuge(e) ? tooLarge.get() : malformed());
         }
     }
 

@@ -9,6 +9,7 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -43,16 +44,25 @@ public final class Metrics implements Filter, AutoCloseable {
                 .register(registry);
     }
 
+    /** Adds meters of the whole process. */
+    public void add(MeterBinder further) {
+        further.bindTo(registry);
+    }
+
     @Override
     public void apply(Exchange exchange, Runnable next) {
-        DatabaseMeters database = meters.of(exchange.database());
+
         long startNs = System.nanoTime();
         int status = DatabaseMeters.NO_RESPONSE;
         try {
             next.run();
             status = exchange.response().status().code();
         } finally {
-            database.onRequest(exchange.route(), status, System.nanoTime() - startNs);
+            // A forwarded request is measured by its leader.
+            HostedDatabase database = exchange.hostedDatabase();
+            if (database != null) {
+                meters.of(database).onRequest(exchange.route(), status, System.nanoTime() - startNs);
+            }
         }
     }
 
@@ -63,8 +73,8 @@ public final class Metrics implements Filter, AutoCloseable {
                             + exchange.principal().name() + " are restricted")
                     .refusal();
         }
-        HostedDatabase own = exchange.database();
-        String text = exchange.addressesWholeServer() ? scrape() : select(scrape(), visibleFrom(own));
+
+        String text = exchange.addressesWholeServer() ? scrape() : select(scrape(), visibleFrom(exchange.database()));
         exchange.send(200, TEXT_FORMAT, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -86,7 +96,7 @@ public final class Metrics implements Filter, AutoCloseable {
     private Predicate<String> visibleFrom(HostedDatabase database) {
         String anyDatabase = DatabaseMeters.LABEL + "=\"";
         String thisDatabase = anyDatabase + database.id() + "\"";
-        boolean seesProcess = database.equals(databases.main());
+        boolean seesProcess = database.id().equals(databases.mainId());
         return sample -> sample.contains(thisDatabase) || (seesProcess && !sample.contains(anyDatabase));
     }
 

@@ -28,18 +28,27 @@ public final class Dispatcher implements Handler {
 
     /** @param filters the outermost first */
     public Dispatcher(RouteTable routes, List<Filter> filters, Databases databases, Limits limits) {
+        this(routes, filters, databases, limits, BodyBudget.ofHeap(limits));
+    }
+
+    private Dispatcher(RouteTable routes, List<Filter> filters, Databases databases, Limits limits, BodyBudget bodies) {
         this.routes = routes;
         this.filters = List.copyOf(filters);
         this.databases = databases;
         this.limits = limits;
-        this.bodies = BodyBudget.ofHeap(limits);
+        this.bodies = bodies;
+    }
+
+    /** The dispatcher of another port of this server. Both share the memory for bodies. */
+    public Dispatcher withFilters(List<Filter> others) {
+        return new Dispatcher(routes, others, databases, limits, bodies);
     }
 
     @Override
     public void handle(ServerRequest request, ServerResponse response) {
         String host = request.headers().first(HeaderNames.HOST).orElse(null);
         Target target = Target.of(request.path().rawPath(), host, routes, databases);
-        proceed(new Exchange(request, response, target, databases.main(), limits, bodies), 0);
+        proceed(new Exchange(request, response, target, databases, limits, bodies), 0);
         closeIfAnnounced(request, response);
     }
 

@@ -2,11 +2,13 @@ package io.ibid.server.routing;
 
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.BodyBudget;
@@ -15,6 +17,7 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
 import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Refusal;
 import io.ibid.server.http.RequestBody;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,11 +34,14 @@ public final class Exchange {
     private final ServerResponse response;
     private final Target target;
     private final @Nullable Route route;
-    private final HostedDatabase database;
+
     private final Limits limits;
     private final BodyBudget bodies;
     private final ClientWatch client = ClientWatch.current();
     private final ResponseWriter writer;
+    private String databaseId;
+    private @Nullable HostedDatabase database;
+    private @Nullable ResponseGuard guard;
     private Principal principal = Principal.ANONYMOUS;
     private InetAddress clientAddress;
     private Consumer<Failure> failureListener = failure -> {};
@@ -49,7 +55,7 @@ public final class Exchange {
             ServerRequest request,
             ServerResponse response,
             Target target,
-            HostedDatabase main,
+            Databases databases,
             Limits limits,
             BodyBudget bodies) {
         this.request = request;
@@ -60,8 +66,10 @@ public final class Exchange {
         this.bodies = bodies;
         this.clientAddress = ((InetSocketAddress) request.remotePeer().address()).getAddress();
         this.route = target.route(request.prologue().method());
-        HostedDatabase named = target.database();
-        this.database = named == null || (route != null && route.scope() == Route.Scope.SERVER) ? main : named;
+        String named = target.databaseId();
+        this.databaseId =
+                named == null || (route != null && route.scope() == Route.Scope.SERVER) ? databases.mainId() : named;
+        this.database = databases.hosted(databaseId);
     }
 
     public ServerRequest request() {
@@ -85,9 +93,46 @@ public final class Exchange {
         return route;
     }
 
-    /** The database that the path or the host name names, or else the main one. */
+    /** The id of the database that the path or the host name names, or else of the main one. */
+    public String databaseId() {
+        return databaseId;
+    }
+
+    /** @throws Refusal 503 if it is not hosted here, which in a cluster happens to the routes that need no leader */
     public HostedDatabase database() {
+        if (database == null) {
+            throw Databases.notHosted(databaseId);
+        }
         return database;
+    }
+
+    /** Null where {@link #database} would throw. */
+    public @Nullable HostedDatabase hostedDatabase() {
+        return database;
+    }
+
+    /** In a cluster: the request is for this database, and its leader is yet to be found. */
+    public void routeTo(String id) {
+        databaseId = id;
+        database = null;
+    }
+
+    /** In a cluster: this server leads the request's database. */
+    public void serveFrom(HostedDatabase led) {
+        database = led;
+    }
+
+    /** Runs the guard once, before the first response that is sent through this exchange, be it a failure. */
+    public void guardResponse(ResponseGuard first) {
+        guard = first;
+    }
+
+    private void checkResponse(int status) {
+        ResponseGuard once = guard;
+        if (once != null) {
+            guard = null;
+            once.check(status);
+        }
     }
 
     /** Whether the path begins with the id of a database. */
@@ -97,7 +142,7 @@ public final class Exchange {
 
     /** Whether the path or the host name names a database. */
     public boolean namesDatabase() {
-        return target.database() != null;
+        return target.databaseId() != null;
     }
 
     /** {@link Principal#ANONYMOUS} before authentication, and on routes that need no credential. */
@@ -204,21 +249,33 @@ public final class Exchange {
     }
 
     public void send(int status, String contentType, byte[] body) {
+        checkResponse(status);
         writer.send(status, contentType, body);
     }
 
     /** Sends an answer, which the caller then closes. */
     public void send(Answer answer, Format format) {
+        checkResponse(answer.status());
         writer.send(answer, format);
     }
 
     /** Sends a body of exactly this length, or only the length for HEAD. */
     public void sendUncompressed(int status, String contentType, long length, BodyWriter body) {
+        checkResponse(status);
         writer.sendUncompressed(status, contentType, length, body);
     }
 
     /** Sends a failure in the body of the route. */
-    void fail(Failure failure) {
+    void fail(Failure cause) {
+        Failure failure = cause;
+        try {
+            checkResponse(cause.status());
+        } catch (Refusal overruled) {
+            failure = overruled.failure();
+            if (cause.headers().containsKey("Connection")) {
+                response.header(HeaderValues.CONNECTION_CLOSE);
+            }
+        }
         failureListener.accept(failure);
         response.status(Status.create(failure.status()));
         writer.setHeaders(failure.headers());

@@ -2,7 +2,6 @@ package io.ibid.server.routing;
 
 import io.helidon.http.Method;
 import io.ibid.server.database.Databases;
-import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
 import java.util.List;
@@ -14,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param segments of the path, without the database
  * @param routes those of the path, one for each method; empty if nothing is served there
- * @param database the one that the path or the host name names; null if neither names one
+ * @param databaseId of the one that the path or the host name names; null if neither names one
  * @param problem why there are no routes; null if there are
  */
 record Target(
         List<String> segments,
         List<Route> routes,
-        @Nullable HostedDatabase database,
+        @Nullable String databaseId,
         boolean hasDatabaseInPath,
         @Nullable Failure problem) {
     /** The scheme and host with which a request line in absolute form begins. */
@@ -41,11 +40,13 @@ record Target(
         List<String> segments = RouteTable.segments(path);
         List<Route> routes = table.matching(segments);
         if (!routes.isEmpty()) {
-            return new Target(segments, routes, databases.findByHost(host), false, null);
+            return new Target(segments, routes, databases.resolveHost(host), false, null);
         }
         List<String> rest = segments.subList(1, segments.size());
         routes = table.matching(rest);
-        HostedDatabase named = databases.find(segments.getFirst());
+        String named = routes.isEmpty()
+                ? databases.resolve(segments.getFirst())
+                : databases.resolveCurrent(segments.getFirst());
         if (named != null && !routes.isEmpty()) {
             return new Target(rest, routes, named, true, null);
         }

@@ -14,6 +14,8 @@ import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.transport.MessagePipe;
+import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.Wire;
 import io.ibid.server.auth.DeviceCredentials.HelloVerifier;
 import java.io.EOFException;
@@ -39,10 +41,16 @@ final class SyncSocket implements WsListener, Wire {
     private static final int SMALL_MAX = 125;
     private static final int MEDIUM_MAX = 65_535;
     private static final int MASK_BYTES = 4;
+    private static final int FRAME_BYTES_MIN = 2;
     private static final byte[] END = new byte[0];
 
     private final HelloVerifier verifier;
-    private final Consumer<Wire> opened;
+    private final Consumer<? super Wire> opened;
+
+    /** Null: the address of the connection. */
+    private final @Nullable PeerAddress client;
+
+    private final int messageBytesMin;
     private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WEBSOCKET_QUEUED_FRAMES.intValue());
     private byte[] partial = new byte[0];
     private volatile @Nullable WsSession session;
@@ -56,8 +64,31 @@ final class SyncSocket implements WsListener, Wire {
 
     /** @param opened takes the wire when the connection is there */
     SyncSocket(HelloVerifier verifier, Consumer<Wire> opened) {
+        this(verifier, opened, null, FRAME_BYTES_MIN);
+    }
+
+    /** @param client the device, which another server may forward */
+    SyncSocket(HelloVerifier verifier, Consumer<Wire> opened, PeerAddress client) {
+        this(verifier, opened, client, FRAME_BYTES_MIN);
+    }
+
+    private SyncSocket(
+            HelloVerifier verifier, Consumer<? super Wire> opened, @Nullable PeerAddress client, int messageBytesMin) {
         this.verifier = verifier;
         this.opened = opened;
+        this.client = client;
+        this.messageBytesMin = messageBytesMin;
+    }
+
+    /** A socket whose messages are the pieces of a byte stream. The protocol inside authenticates the remote peer. */
+    static SyncSocket ofBytes(Consumer<MessagePipe> opened) {
+        return new SyncSocket(
+                (device, credential) -> {
+                    throw new IllegalStateException("a WebSocket that carries a byte stream has no logins");
+                },
+                opened,
+                null,
+                1);
     }
 
     // ---- what the web server tells, in the thread of the connection
@@ -106,7 +137,7 @@ final class SyncSocket implements WsListener, Wire {
         byte[] all = Arrays.copyOf(partial, partial.length + more.length);
         System.arraycopy(more, 0, all, partial.length, more.length);
         partial = last ? END : all;
-        if (last && all.length < 2) {
+        if (last && all.length < messageBytesMin) {
             reject(from, "a WebSocket message of " + all.length + " bytes is too short for a frame");
         } else if (last) {
             put(all);
@@ -260,7 +291,7 @@ final class SyncSocket implements WsListener, Wire {
 
     @Override
     public String remoteAddress() {
-        return "ws " + remote().host() + ":" + remote().port();
+        return "ws " + (client != null ? client.host() + ":" + client.port() : remote().host() + ":" + remote().port());
     }
 
     @Override

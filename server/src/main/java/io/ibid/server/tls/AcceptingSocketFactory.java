@@ -51,6 +51,7 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
         SSLSocket secured = (SSLSocket)
                 current().createSocket(plain, new ByteArrayInputStream(new byte[] {HANDSHAKE_RECORD}), true);
         secured.setEnabledProtocols(PROTOCOLS);
+        secured.setNeedClientAuth(certificates.requiresClientCertificate());
         secured.addHandshakeCompletedListener(completed -> timeout.close());
         return secured;
     }

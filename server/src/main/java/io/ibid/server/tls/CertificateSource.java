@@ -4,4 +4,9 @@ package io.ibid.server.tls;
 public interface CertificateSource {
     /** The certificate for a handshake that begins now. If a newer one cannot be had, this is the last good one. */
     ServerCertificate current();
+
+    /** Whether clients must present a certificate that the context of {@link #current} trusts. */
+    default boolean requiresClientCertificate() {
+        return false;
+    }
 }

@@ -1,6 +1,8 @@
 package io.ibid.server.tls;
 
 import io.helidon.common.tls.Tls;
+import io.helidon.common.tls.TlsClientAuth;
+import io.helidon.common.tls.TlsConfig;
 import java.security.SecureRandom;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -26,8 +28,12 @@ public final class ListenerTls extends SSLContextSpi {
 
     public static Tls of(CertificateSource certificates) {
         ListenerTls tls = new ListenerTls(certificates);
-        return Tls.builder()
-                .sslContext(new SSLContext(tls, tls.current().getProvider(), "TLS") {})
+        TlsConfig.Builder builder = Tls.builder();
+        if (certificates.requiresClientCertificate()) {
+            builder.clientAuth(TlsClientAuth.REQUIRED)
+                    .endpointIdentificationAlgorithm(Tls.ENDPOINT_IDENTIFICATION_NONE);
+        }
+        return builder.sslContext(new SSLContext(tls, tls.current().getProvider(), "TLS") {})
                 .build();
     }
 

@@ -27,6 +27,12 @@ public final class ServerCertificate {
      * @throws GeneralSecurityException if the key does not belong to the first certificate
      */
     ServerCertificate(PrivateKey key, List<X509Certificate> chain) throws GeneralSecurityException, IOException {
+        this(key, chain, new TrustManager[0]);
+    }
+
+    /** @param trust verifies the certificates of the other side */
+    ServerCertificate(PrivateKey key, List<X509Certificate> chain, TrustManager[] trust)
+            throws GeneralSecurityException, IOException {
         this.leaf = chain.getFirst();
         if (!belongsTo(key, leaf)) {
             throw new InvalidKeyException(
@@ -40,7 +46,7 @@ public final class ServerCertificate {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, noPassword);
         this.context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), new TrustManager[0], null);
+        context.init(keys.getKeyManagers(), trust, null);
     }
 
     private static boolean belongsTo(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {

@@ -2,13 +2,13 @@ package io.ibid.server.tls;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.CertificateAuthority;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a listener uses TLS, and with which certificate. */
@@ -35,7 +35,8 @@ public sealed interface TlsChoice {
      *
      * @throws IbidException {@code validation/invalid} for unusable files, {@code transport/identity-required} from {@link LoopbackOnly}
      */
-    default @Nullable CertificateSource certificates(String host, OpenDatabase main, InstantSource clock) {
+    default @Nullable CertificateSource certificates(
+            String host, Supplier<CertificateAuthority> authority, InstantSource clock) {
         return switch (this) {
             case LoopbackOnly plain -> {
                 requireLoopback(host);
@@ -44,10 +45,7 @@ public sealed interface TlsChoice {
             case BehindProxy plain -> null;
             case FromFiles(Path certificate, Path key) -> new CertificateFiles(certificate, key);
             case FromOwnAuthority(List<String> names) ->
-                new IssuedCertificate(
-                        CertificateAuthority.open(main.directory(), main.databaseId()),
-                        HostNames.of(host, names),
-                        clock);
+                new IssuedCertificate(authority.get(), HostNames.of(host, names), clock);
         };
     }
 

@@ -202,6 +202,9 @@ public final class TransferHandler {
         if (isStopping) {
             return new Failure(503, "http/unavailable", "the server is stopping");
         }
+        if (exchange.database().isReleased()) {
+            return new Failure(503, ErrorCode.STORE_CLOSED.text(), "this server has closed the database");
+        }
         return exchange.principal().isValid() ? null : exchange.principal().invalidated();
     }
 

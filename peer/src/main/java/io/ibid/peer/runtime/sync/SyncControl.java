@@ -26,6 +26,8 @@ import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.TrustedCertificates;
 import io.ibid.peer.transport.Wire;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -357,6 +359,16 @@ public final class SyncControl {
     /** Takes over a WebSocket in which the remote peer authenticates by TLS, as it does over TCP. */
     public void attachPeer(MessagePipe socket) {
         transport.attachPeer(socket, link -> gate.admit(link, database.sync()::accept));
+    }
+
+    /** Takes over a connection of the peer port, which in a cluster outlives the database. */
+    public void attachTcp(Socket socket) {
+        transport.attachTcp(socket, link -> gate.admit(link, database.sync()::accept));
+    }
+
+    /** Takes over the bytes of a connection that another server's peer port has accepted from {@code remote}. */
+    public void attachTcp(MessagePipe bytes, InetSocketAddress remote) {
+        transport.attachTcp(bytes, remote, link -> gate.admit(link, database.sync()::accept));
     }
 
     private void open(String address) {

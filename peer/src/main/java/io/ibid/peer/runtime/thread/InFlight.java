@@ -14,12 +14,20 @@ public final class InFlight {
 
     /** Begins a call, or throws what {@code refusal} gives once closed. */
     public void enter(Supplier<? extends RuntimeException> refusal) {
+        if (!tryEnter()) {
+            throw refusal.get();
+        }
+    }
+
+    /** Begins a call, unless this is closed. */
+    public boolean tryEnter() {
         lock.lock();
         try {
             if (closed) {
-                throw refusal.get();
+                return false;
             }
             calls++;
+            return true;
         } finally {
             lock.unlock();
         }

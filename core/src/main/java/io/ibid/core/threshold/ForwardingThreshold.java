@@ -1,0 +1,31 @@
+package io.ibid.core.threshold;
+
+/** Thresholds of the requests and connections that the servers of a cluster forward to a database's leader. */
+public enum ForwardingThreshold implements Threshold {
+    /** Time for which a request or a device waits for a leader that can be reached. */
+    LEADER_WAIT_MS(Range.limit(8_000)),
+    /** Time for which a server that gives up a database lets its running requests finish. */
+    LEADER_RELEASE_MS(Range.limit(2_000)),
+    /** Time for which a forwarder goes on waiting for a silent server that no longer leads the database. */
+    FORMER_LEADER_SILENCE_MS(Range.limit(500)),
+    /** Time for a connection to another server with its TLS handshake, and for the reply to a server's own request. */
+    MEMBER_TIMEOUT_MS(Range.limit(5_000)),
+    /** Size up to which a forwarder buffers the body of a request or a response, so that it can turn to another leader. */
+    FORWARDED_BUFFER_BYTES(Range.limit(64 << 10)),
+    /** Idle connections that a server keeps to each other server. */
+    IDLE_MEMBER_CONNECTIONS(Range.limit(256)),
+    /** Time for which an idle connection to another server is kept. It is shorter than that server's idle timeout. */
+    IDLE_MEMBER_CONNECTION_MS(Range.limit(10_000));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
+    private final Range range;
+
+    ForwardingThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}

@@ -1,0 +1,131 @@
+package io.ibid.server.cluster;
+
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.thread.InFlight;
+import io.ibid.server.database.Databases;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The databases of a cluster, of which this server hosts those that it leads. Thread-safe. */
+final class ClusterDatabases extends Databases {
+    private final Cluster cluster;
+    private final Map<String, Term> terms = new ConcurrentHashMap<>();
+
+    ClusterDatabases(Cluster cluster) {
+        super(cluster.mainOptions());
+        this.cluster = cluster;
+    }
+
+    /** Null unless this server leads the database and admits requests for it. */
+    @Nullable
+    Term term(String id) {
+        return terms.get(id);
+    }
+
+    /** See {@link Member#serve}. */
+    void serve(OpenDatabase database, Barrier barrier) {
+        database.hideRecentErrors();
+        terms.put(database.databaseId(), new Term(host(database), barrier, new InFlight()));
+    }
+
+    /** See {@link Member#release}. */
+    void release(String id) {
+        Term term = terms.remove(id);
+        if (term != null) {
+            long limitMs = LEADER_RELEASE_MS.value();
+            long startNs = System.nanoTime();
+            term.requests().close(limitMs);
+            LEADER_RELEASE_MS.observe(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) >= limitMs);
+            term.database().open().sync().stop();
+            unhost(id);
+        }
+    }
+
+    @Override
+    public Collection<String> ids() {
+        return cluster.databaseIds();
+    }
+
+    @Override
+    public Collection<String> currentIds() {
+        cluster.refresh();
+        return ids();
+    }
+
+    @Override
+    public Map<String, String> unavailable() {
+        return Map.of();
+    }
+
+    @Override
+    protected @Nullable String spellingOf(String id) {
+        for (String existing : ids()) {
+            if (existing.equalsIgnoreCase(id)) {
+                return existing;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable String resolveCurrent(String id) {
+        if (resolve(id) == null) {
+            try {
+                cluster.refresh();
+            } catch (IbidException e) {
+                throw Failure.of(e, Deadline.ofRequest()).refusal();
+            }
+        }
+        return resolve(id);
+    }
+
+    @Override
+    public boolean isServed(String id) {
+        return cluster.leaderOf(id) != null;
+    }
+
+    @Override
+    public String create(String requestedId) throws InterruptedException {
+        cluster.refresh();
+        String id = newId(requestedId);
+        if (!cluster.create(id)) {
+            throw taken(id);
+        }
+        // The database exists even if it has no leader in time.
+        LeaderWait wait = new LeaderWait();
+        while (!isServed(id) && !wait.hasExpired()) {
+            wait.pause();
+        }
+        return id;
+    }
+
+    @Override
+    public String drop(String requestedId) {
+        cluster.refresh();
+        String id = droppableId(requestedId);
+        if (!cluster.drop(id)) {
+            throw nothingToDrop(id);
+        }
+        return id;
+    }
+
+    @Override
+    public List<BackupSource> backupSources() {
+        return cluster.backupSources();
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(terms.keySet()).forEach(this::release);
+    }
+}

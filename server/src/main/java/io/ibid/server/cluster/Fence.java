@@ -1,0 +1,97 @@
+package io.ibid.server.cluster;
+
+import io.helidon.webserver.CloseConnectionException;
+import io.ibid.core.error.IbidException;
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.http.Deadline;
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.ResponseGuard;
+
+/**
+ * Runs one request on the leader, and holds its response back until a {@link Barrier} has shown that this server still leads. It also keeps
+ * the end of a term from being reported as something else. Confined to the connection's thread.
+ */
+final class Fence implements ResponseGuard {
+    private final Exchange exchange;
+    private final RouteKind kind;
+    private final Term term;
+    private final long mark;
+
+    Fence(Exchange exchange, RouteKind kind, Term term) {
+        this.exchange = exchange;
+        this.kind = kind;
+        this.term = term;
+        this.mark = term.barrier().mark();
+    }
+
+    /** Returns false, and runs nothing, if the term is being released. */
+    boolean tryRun(Runnable handler) {
+        if (kind == RouteKind.STREAM) {
+            run(handler);
+            return true;
+        }
+        if (!term.requests().tryEnter()) {
+            return false;
+        }
+        try {
+            run(handler);
+            return true;
+        } finally {
+            term.requests().exit();
+        }
+    }
+
+    private void run(Runnable handler) {
+        exchange.serveFrom(term.database());
+        if (kind == RouteKind.STATEMENT) {
+            term.database().open().checkAvailable();
+        } else {
+            awaitBarrier(mark, false);
+        }
+        exchange.guardResponse(this);
+        handler.run();
+    }
+
+    @Override
+    public void check(int status) {
+        HostedDatabase database = term.database();
+        // A released database has forgotten its keys.
+        boolean isCausedByRelease = (status == 401 || status == 403) && database.isReleased();
+        if (status == 503 || isCausedByRelease) {
+            if (mayHaveWritten()) {
+                throw Failure.outcomeUnknown(
+                                "the request was interrupted on the leader of the database " + database.id())
+                        .refusal();
+            }
+            if (isCausedByRelease || database.isReleased()) {
+                throw Failure.unavailable("the leader of the database " + database.id() + " has changed")
+                        .refusal();
+            }
+        } else if (status < 500 && kind == RouteKind.STATEMENT) {
+            // An error, such as a duplicate id, may rest on writes of other requests that the log has yet to confirm.
+            awaitBarrier(status < 400 ? mark : term.barrier().mark(), status < 400);
+        }
+    }
+
+    /** A database that closes fails even the commits that are in the log, and an import may fail between two commits. */
+    private boolean mayHaveWritten() {
+        return kind == RouteKind.IMPORT
+                ? exchange.request().content().consumed()
+                : term.database().open().isClosed() && RouteKind.mayWrite(exchange);
+    }
+
+    private void awaitBarrier(long from, boolean hasRun) {
+        try {
+            term.barrier().await(from);
+        } catch (IbidException e) {
+            throw (hasRun && RouteKind.mayWrite(exchange)
+                            ? Failure.outcomeUnknown(String.valueOf(e.getMessage()))
+                            : Failure.of(e, Deadline.ofRequest()))
+                    .refusal();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CloseConnectionException("the server is stopping", e);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.ibid.server.cluster;
+
+import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
+
+import io.helidon.http.Headers;
+import io.helidon.websocket.WsListener;
+import io.ibid.peer.transport.PeerAddress;
+import io.ibid.server.http.RequestBody;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import io.ibid.server.routing.Principal;
+import io.ibid.server.sync.DeviceRouter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * On the port for other servers: runs the requests and accepts the devices that they forward. It refuses what this server does not lead,
+ * and never forwards, so forwarding cannot loop. A forwarded request is authenticated here like any other.
+ */
+final class ForwardedArrivals implements Filter, DeviceRouter {
+    private final ClusterDatabases databases;
+
+    ForwardedArrivals(ClusterDatabases databases) {
+        this.databases = databases;
+    }
+
+    /** The first filter: gives the exchange its client's address and the forwarder's database. */
+    static void identify(Exchange exchange, Runnable next) {
+        Headers headers = exchange.request().headers();
+        if (ForwardedHeaders.isFromServer(headers)) {
+            exchange.authenticateAs(Principal.SERVER);
+        } else {
+            exchange.setClientAddress(ForwardedHeaders.clientSocket(headers).getAddress());
+            exchange.routeTo(headers.first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId()));
+        }
+        next.run();
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        if (exchange.principal().equals(Principal.SERVER)) {
+            next.run();
+            return;
+        }
+        Term term = databases.term(exchange.databaseId());
+        if (term != null) {
+            RequestBody.bufferIfSmall(exchange.request(), FORWARDED_BUFFER_BYTES);
+        }
+        if (term == null || !new Fence(exchange, RouteKind.of(exchange, databases), term).tryRun(next)) {
+            throw ForwardedHeaders.misdirected(exchange.databaseId());
+        }
+    }
+
+    @Override
+    public void admit(String databaseId) {
+        if (databases.term(databaseId) == null) {
+            throw ForwardedHeaders.misdirected(databaseId);
+        }
+    }
+
+    @Override
+    public @Nullable WsListener forward(String databaseId, Headers upgrade, PeerAddress client) {
+        return null;
+    }
+
+    @Override
+    public PeerAddress clientOf(Headers upgrade, PeerAddress connected) {
+        return ForwardedHeaders.client(upgrade);
+    }
+}

@@ -1,0 +1,64 @@
+package io.ibid.server.cluster;
+
+import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
+
+import io.helidon.webserver.CloseConnectionException;
+import io.ibid.server.auth.Login;
+import io.ibid.server.http.RequestBody;
+import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Filter;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/** On the port for clients: runs a request here if this server leads its database, and forwards it otherwise. Precedes authentication. */
+final class Forwarding implements Filter {
+    private final ClusterDatabases databases;
+    private final Leaders leaders;
+    private final ForwardedHeaders headers;
+    private final MemberConnections connections;
+    private final Predicate<Exchange> isOperator;
+    private final LongAdder forwarded;
+
+    Forwarding(
+            ClusterDatabases databases,
+            Leaders leaders,
+            ForwardedHeaders headers,
+            MemberConnections connections,
+            Predicate<Exchange> isOperator,
+            LongAdder forwarded) {
+        this.databases = databases;
+        this.leaders = leaders;
+        this.headers = headers;
+        this.connections = connections;
+        this.isOperator = isOperator;
+        this.forwarded = forwarded;
+    }
+
+    @Override
+    public void apply(Exchange exchange, Runnable next) {
+        RouteKind kind = RouteKind.of(exchange, databases);
+        if (kind == RouteKind.LOCAL || (kind == RouteKind.OPERATOR && isOperator.test(exchange))) {
+            next.run();
+            return;
+        }
+        try {
+            RequestBody.bufferIfSmall(exchange.request(), FORWARDED_BUFFER_BYTES);
+            exchange.routeTo(kind == RouteKind.LOGIN ? Login.databaseOf(exchange, databases) : exchange.databaseId());
+            serve(exchange, kind, next);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CloseConnectionException("the server is stopping", e);
+        }
+    }
+
+    private void serve(Exchange exchange, RouteKind kind, Runnable next) throws InterruptedException {
+        ForwardedRequest request = new ForwardedRequest(exchange, kind, headers, connections);
+        while (leaders.reach(exchange.databaseId(), request::sendTo)
+                instanceof Leaders.Found.Here<Integer>(Term term)) {
+            if (new Fence(exchange, kind, term).tryRun(next)) {
+                return;
+            }
+        }
+        forwarded.increment();
+    }
+}

@@ -1,0 +1,175 @@
+package io.ibid.server.cluster;
+
+import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+
+import io.helidon.common.buffers.DataReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.transport.PeerAddress;
+import io.ibid.server.tls.ClusterTls;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A TLS connection to another server. It blocks, which lets a forwarder know whether a request was sent: that separates a safe retry from
+ * an unknown outcome. One thread reads and one writes; any thread may close it, or ask how long it has been waiting.
+ */
+final class MemberConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
+    private static final int TLS_RECORD_BYTES = 16 << 10;
+
+    private final String address;
+    private final SocketChannel channel;
+    private final DataReader reader = DataReader.create(this::receive);
+    private final byte[] received = new byte[TLS_RECORD_BYTES];
+    private @Nullable SSLSocket socket;
+    private Runnable onSilence = () -> {};
+
+    /** The threads that wait for the other server. */
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    private volatile long lastHeardNs = System.nanoTime();
+    private volatile @Nullable String abortReason;
+
+    MemberConnection(String address) throws IOException {
+        this.address = address;
+        this.channel = SocketChannel.open();
+    }
+
+    String address() {
+        return address;
+    }
+
+    void connect(ClusterTls tls) throws IOException {
+        PeerAddress remote = PeerAddress.parse(address);
+        waiting.incrementAndGet();
+        try (Watchdog timeout = timeout()) {
+            Socket plain = channel.socket();
+            plain.setTcpNoDelay(true);
+            plain.setKeepAlive(true);
+            plain.connect(new InetSocketAddress(InetAddress.getByName(remote.host()), remote.port()));
+            SSLSocket secured = tls.secure(plain);
+            secured.startHandshake();
+            socket = secured;
+        } catch (IOException e) {
+            throw explained(e);
+        } finally {
+            waiting.decrementAndGet();
+        }
+    }
+
+    /** Aborts this connection unless the result is closed in time. */
+    Watchdog timeout() {
+        return new Watchdog(MEMBER_TIMEOUT_MS, () -> abort("no response within " + MEMBER_TIMEOUT_MS.value() + " ms"));
+    }
+
+    /** Its methods throw {@link UncheckedIOException}, also at the end of the stream. */
+    DataReader reader() {
+        return reader;
+    }
+
+    /** Runs a task in the reading thread whenever it has waited for this long; never if the period is 0. The task may throw. */
+    void whileSilent(int periodMs, Runnable task) throws IOException {
+        socket().setSoTimeout(periodMs);
+        onSilence = task;
+    }
+
+    private byte[] receive() {
+        waiting.incrementAndGet();
+        try {
+            while (true) {
+                try {
+                    int count = socket().getInputStream().read(received);
+                    if (count < 0) {
+                        throw new EOFException("the connection was closed");
+                    }
+                    lastHeardNs = System.nanoTime();
+                    return Arrays.copyOf(received, count);
+                } catch (SocketTimeoutException silent) {
+                    onSilence.run();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(explained(e));
+        } finally {
+            waiting.decrementAndGet();
+        }
+    }
+
+    /** Sends the pieces with one write. */
+    void send(byte[]... pieces) throws IOException {
+        ByteWriter all = new ByteWriter();
+        for (byte[] piece : pieces) {
+            all.bytes(piece);
+        }
+        waiting.incrementAndGet();
+        try {
+            socket().getOutputStream().write(all.toByteArray());
+        } catch (IOException e) {
+            throw explained(e);
+        } finally {
+            waiting.decrementAndGet();
+        }
+    }
+
+    private SSLSocket socket() {
+        return Objects.requireNonNull(socket, "not connected");
+    }
+
+    private IOException explained(IOException failure) {
+        String reason = abortReason;
+        return reason == null ? failure : new IOException(reason, failure);
+    }
+
+    /** Whether a thread waits for the other server, which has sent nothing since that moment. */
+    boolean isSilentSince(long nanos) {
+        return waiting.get() > 0 && lastHeardNs - nanos < 0;
+    }
+
+    long idleMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs);
+    }
+
+    /** Whether the other side has closed this idle connection. A request that was sent into it would have an unknown outcome. */
+    boolean isStale() {
+        try {
+            channel.configureBlocking(false);
+            int count = channel.read(ByteBuffer.allocate(1));
+            channel.configureBlocking(true);
+            return count != 0;
+        } catch (IOException reset) {
+            return true;
+        }
+    }
+
+    /** Closes the connection, and gives its threads this reason. */
+    void abort(String reason) {
+        abortReason = reason;
+        close();
+    }
+
+    /** Closes the plain socket: closing the TLS socket would wait for a blocked writer. */
+    @Override
+    public void close() {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            LOG.warn("Cannot close the connection to the server {}: {}", address, e.getMessage());
+        }
+    }
+}
