@@ -1,5 +1,7 @@
 package io.ibid.cli;
 
+import io.ibid.server.database.DatabaseCatalog;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.BackupDownload;
 import io.ibid.cli.terminal.CommandFailure;
@@ -149,10 +151,21 @@ final class BackupCommand implements Callable<Integer> {
             for (String id : databasesIn(data)) {
                 sources.add(BackupSource.ofFolder(DatabaseOptions.peer(DataFolder.of(data, id), id)));
             }
+            if (database == null) {
+                listReplicas(data, sources);
+            }
             BackupWriter.write(sources, out);
         } finally {
             sources.forEach(BackupSource::close);
         }
+    }
+
+    /** The folders of a cluster's server do not say which database is the main one, so each lists the others. */
+    private static void listReplicas(String dataFolder, List<BackupSource> sources) {
+        List<BackupSource> replicas = sources.stream()
+                .filter(source -> ReplicaFolder.marker(DataFolder.of(dataFolder, source.databaseId())) != null)
+                .toList();
+        replicas.forEach(replica -> DatabaseCatalog.listInBackup(replica, replicas));
     }
 
     private List<String> databasesIn(String dataFolder) {

@@ -67,6 +67,7 @@ class SeaweedFsTest {
     }
 
     @Test
+    @Tag("long") // SeaweedFS delays a large write until it is 15 s old
     void aFileOfSeveralPartsReadsBack() throws IOException {
         byte[] content = new byte[OBJECT_PART_BYTES.intValue() + 1000];
         new Random(1).nextBytes(content);

@@ -30,7 +30,7 @@ final class Checkpointer implements Runnable {
 
     /** The term for which the two fields below are valid. */
     private long term = -1;
-    /** The offset of the newest checkpoint, or -1. */
+    /** The end of the log at the newest checkpoint, or -1. */
     private long coveredOffset;
 
     private long dueNanos;
@@ -66,6 +66,7 @@ final class Checkpointer implements Runnable {
             try (ConfirmedSnapshot state = replica.confirmedSnapshot(SNAPSHOT_TIMEOUT)) {
                 if (state.term() != ConfirmedSnapshot.NOT_LEADING) {
                     checkpoint(state, releases);
+                    coveredOffset = Math.max(state.offset(), status.offset());
                 }
             }
         }
@@ -92,7 +93,6 @@ final class Checkpointer implements Runnable {
             // A replica that restarts reads its last record again, to detect a log that was replaced.
             checkpoints.prune().ifPresent(needed -> trimBefore.accept(Math.max(0, needed - 1)));
             attachments.collectGarbage(state.snapshot(), state.term(), releases);
-            coveredOffset = state.offset();
         } finally {
             long end = System.nanoTime();
             dueNanos = end + Math.max(interval.toNanos(), REST_PER_WORK * (end - start));

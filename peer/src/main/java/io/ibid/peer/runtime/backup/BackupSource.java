@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.backup;
 
+import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -56,7 +57,10 @@ public final class BackupSource implements AutoCloseable {
         try {
             DatabaseDirectory directory = new DatabaseDirectory(options);
             releases.push(directory::close);
-            Store.recover(directory.durable());
+            // Only its log may change a replica; there, the restore completes an interrupted commit.
+            if (ReplicaFolder.marker(directory.path()) == null) {
+                Store.recover(directory.durable());
+            }
             Snapshot snapshot = directory.durable().snapshot();
             releases.push(snapshot::close);
             if (!Metadata.checkFormat(snapshot)) {
