@@ -1,7 +1,5 @@
 package io.ibid.cli;
 
-import io.ibid.server.database.DatabaseCatalog;
-import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.BackupDownload;
 import io.ibid.cli.terminal.CommandFailure;
@@ -14,6 +12,8 @@ import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.database.DatabaseCatalog;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -20,7 +20,7 @@ import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Restore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.server.database.Databases;
+import io.ibid.server.database.LocalDatabases;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -54,9 +54,9 @@ class JoinTest {
         cluster = new Replicas(folder);
         main = cluster.options("single", "main");
         try (OpenDatabase database = OpenDatabase.open(main);
-                Databases databases = new Databases(database)) {
+                LocalDatabases databases = new LocalDatabases(database)) {
             insert(database);
-            OpenDatabase shop = databases.create("shop").open();
+            OpenDatabase shop = databases.require(databases.create("shop")).open();
             insert(shop);
             attachment = attach(shop);
         }
@@ -159,7 +159,8 @@ class JoinTest {
 
         for (int start = 0; start < 2; start++) {
             assertThatThrownBy(() -> Join.run(main, objects, racing))
-                    .hasMessageContainingAll(main.sibling("shop").directory().toString(), "already has a database shop");
+                    .hasMessageContainingAll(
+                            main.sibling("shop").directory().toString(), "already has a database shop");
         }
 
         assertThat(cluster.createdTopics).containsExactly(cluster.topicOf("shop"));
@@ -200,10 +201,10 @@ class JoinTest {
         }
 
         try (OpenDatabase database = OpenDatabase.open(cluster.options("alone", "main"));
-                Databases databases = new Databases(database)) {
-            databases.openListed();
-            assertThat(count(databases.find("later").open())).isEqualTo(1);
-            assertAttached(databases.find("shop").open(), attachment);
+                LocalDatabases databases = new LocalDatabases(database)) {
+            databases.start();
+            assertThat(count(databases.require("later").open())).isEqualTo(1);
+            assertAttached(databases.require("shop").open(), attachment);
         }
         try (Replicas second = new Replicas(folder.resolve("second"))) {
             ClusterObjects secondObjects = second.objects(RARELY);

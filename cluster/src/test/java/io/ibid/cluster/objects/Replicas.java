@@ -157,7 +157,9 @@ final class Replicas implements Join.Cluster, AutoCloseable {
 
         OpenDatabase lead() {
             await("a term", () -> {
-                assertThat(replica.status().state()).as("%s", replica.status()).isNotEqualTo(ReplicaStatus.State.FAILED);
+                assertThat(replica.status().state())
+                        .as("%s", replica.status())
+                        .isNotEqualTo(ReplicaStatus.State.FAILED);
                 replica.lead();
                 return database != null;
             });

@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.backup;
 
-import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -10,6 +9,7 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
