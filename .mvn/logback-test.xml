@@ -7,5 +7,7 @@
   </appender>
   <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
   <logger name="javax.jmdns" level="OFF"/>
+  <!-- Kafka's clients warn of every attempt to connect. -->
+  <logger name="org.apache.kafka" level="${kafka.log:-OFF}"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

@@ -10,5 +10,7 @@
   </appender>
   <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
   <logger name="javax.jmdns" level="OFF"/>
+  <!-- Kafka's clients warn of every attempt to connect. Ibid reports an outage once; the log level debug shows theirs. -->
+  <logger name="org.apache.kafka" level="OFF"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

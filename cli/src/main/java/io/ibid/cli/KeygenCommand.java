@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
         name = "keygen",
         description = {
             "Generate a shared key, with which peers on different machines authenticate each other.",
-            "The file is readable by you alone. Whoever has a copy can read and write all documents."
+            "The file is readable by you alone. Whoever has a copy can read and write all documents.",
+            "Such a file can also be the --cluster-key of servers. Use a new one for that, which no peer has."
         },
         footerHeading = "%nExample:%n",
         footer = {

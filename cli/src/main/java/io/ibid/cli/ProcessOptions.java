@@ -7,9 +7,11 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.server.Server;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
@@ -61,10 +63,16 @@ final class ProcessOptions {
 
     /** Configures the log and the database, and opens the database. */
     ServingProcess start(DatabaseOptions database, CommandLine command) {
+        ReplicaFolder.requireNoCluster(Objects.requireNonNull(database.directory()));
+        return new ServingProcess(lifecycle(database, command), deviceName());
+    }
+
+    /** Configures the log and the database, and opens nothing. */
+    ServiceLifecycle lifecycle(DatabaseOptions database, CommandLine command) {
         log.apply(command);
         Value.Struct values = SystemParameter.toStruct(parameters);
         Parameters.warnings(values).forEach(warning -> Console.warning(command.getErr(), warning));
-        return new ServingProcess(database.withParameters(values), this, command.getOut(), command.getErr());
+        return new ServiceLifecycle(database.withParameters(values), this, command.getOut(), command.getErr());
     }
 
     String deviceName() {

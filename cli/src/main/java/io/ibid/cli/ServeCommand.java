@@ -1,6 +1,7 @@
 package io.ibid.cli;
 
 import io.ibid.cli.terminal.Console;
+import io.ibid.cluster.node.NodeOptions;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.PeerAddress;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Serve a database: statements over HTTP, and sync with any number of peers.",
             "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C stop it cleanly.",
-            "Logs go to stderr. The HTTP port uses TLS unless its address is loopback."
+            "Logs go to stderr. The HTTP port uses TLS unless its address is loopback.",
+            "With --kafka and --cluster-key, several servers replicate their databases and survive the loss of one."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid serve --data /var/lib/ibid --http 127.0.0.1:4080 --peer 127.0.0.1:4040")
@@ -50,13 +52,16 @@ final class ServeCommand implements Callable<Integer> {
     private ConnectOptions upstream = new ConnectOptions();
 
     @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
     private ProcessOptions service = new ProcessOptions();
 
     @Spec
     private CommandSpec spec;
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         ServerOptions server = options.http(Address.of("--http", http));
         logins.configure(server, options.databaseId());
         Address peerAddress = Address.of("--peer", peer);
@@ -67,6 +72,14 @@ final class ServeCommand implements Callable<Integer> {
         Consumer<OpenDatabase> region = upstream.forServer(database.sharedKey() != null, server.developmentToken());
         if (!upstream.addresses().isEmpty()) {
             upstream.noteIfUnsubscribed(spec.commandLine().getErr(), "server", "no documents from its upstream");
+        }
+        if (cluster.isEnabled()) {
+            cluster.configure(server);
+            try (ServiceLifecycle lifecycle = service.lifecycle(database, spec.commandLine())) {
+                NodeOptions node = cluster.node(
+                        lifecycle.main(), service.deviceName(), new NodeOptions.Upstream(upstream.addresses(), region));
+                return ClusterProcess.serve(lifecycle, node, server, peerAddress);
+            }
         }
         try (ServingProcess process = service.start(database, spec.commandLine())) {
             process.configure(region);

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Show a database's collections, its remote peers and their progress, each configured address with its last error,",
             "its subscriptions, the documents that do not sync, and a drawing of the mesh.",
+            "In a cluster it also shows the servers, each database's leader, and the lag of its followers.",
             "With --data it shows what is stored, with --url what a running server or peer knows."
         },
         footerHeading = "%nExample:%n",
@@ -65,6 +66,12 @@ final class StatusCommand implements Callable<Integer> {
                 watch(client, api);
                 return 0;
             }
+            Value.Struct cluster = api == null ? null : clusterOf(api);
+            if (cluster != null && !format.isJson()) {
+                // At once, because the statements below fail while the database has no leader.
+                new ClusterStatus(cluster).print(spec.commandLine().getOut());
+                spec.commandLine().getOut().flush();
+            }
             Value.Struct.Builder status = Value.Struct.builder()
                     .put("collections", new Value.Array(collections(client)))
                     .put("peers", array(client.rows("SELECT * FROM system:sync_peers")))
@@ -75,6 +82,9 @@ final class StatusCommand implements Callable<Integer> {
             if (mesh != null) {
                 status.put("mesh", mesh);
             }
+            if (cluster != null) {
+                status.put("cluster", cluster);
+            }
             long diskBytes = database.diskBytes();
             if (diskBytes >= 0) {
                 status.put("diskBytes", Value.of(diskBytes));
@@ -82,6 +92,12 @@ final class StatusCommand implements Callable<Integer> {
             print(status.build(), spec.commandLine().getOut());
         }
         return 0;
+    }
+
+    /** Null for a single server, and for a key that may not see the cluster. */
+    private static Value.@Nullable Struct clusterOf(ApiClient api) {
+        Value.Struct cluster = api.getIfAvailable("cluster");
+        return cluster != null && cluster.get("id") instanceof Value.Text ? cluster : null;
     }
 
     private void watch(StatementClient client, @Nullable ApiClient api) {

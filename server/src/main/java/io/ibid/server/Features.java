@@ -8,6 +8,7 @@ import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.admin.BackupHandler;
+import io.ibid.server.admin.ClusterHandler;
 import io.ibid.server.admin.DatabasesHandler;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.admin.Health;
@@ -132,6 +133,8 @@ final class Features {
         routes.add(Route.server(GET, "/api/v5/databases", Role.OPERATOR, handler::list));
         routes.add(Route.server(POST, "/api/v5/databases", Role.OPERATOR, handler::create));
         routes.add(Route.server(DELETE, "/api/v5/databases/{id}", Role.OPERATOR, handler::drop));
+        ClusterHandler status = new ClusterHandler(cluster == null ? null : cluster.cluster());
+        routes.add(Route.server(GET, ClusterHandler.PATH, Role.ADMIN, status::send));
     }
 
     private void addData(PerDatabase<ServedDatabase> served) {

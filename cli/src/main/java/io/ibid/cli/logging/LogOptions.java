@@ -46,6 +46,7 @@ public final class LogOptions {
             // Libraries stay at INFO: at DEBUG the web server logs request headers, which hold API keys.
             root.setLevel(level == Verbosity.DEBUG ? Level.INFO : Level.toLevel(level.name()));
             context.getLogger("io.ibid").setLevel(Level.toLevel(level.name()));
+            context.getLogger("org.apache.kafka").setLevel(level == Verbosity.DEBUG ? Level.INFO : Level.OFF);
         }
         if (format == Format.JSON) {
             if (root.getAppender("stderr") instanceof OutputStreamAppender<ILoggingEvent> stderr

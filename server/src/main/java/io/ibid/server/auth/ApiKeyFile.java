@@ -36,12 +36,18 @@ public final class ApiKeyFile {
      * @throws IbidException naming the file when it cannot be read
      */
     public Kept readOrGenerate(SecureRandom random) {
-        if (!Files.exists(path)) {
-            String text = ApiKey.generate(random);
-            return new Kept(ApiKey.of(text), text);
+        ApiKey saved = read();
+        if (saved != null) {
+            return new Kept(saved, null);
         }
+        String text = ApiKey.generate(random);
+        return new Kept(ApiKey.of(text), text);
+    }
+
+    /** The saved key, if there is one. */
+    public @Nullable ApiKey read() {
         try {
-            return new Kept(ApiKey.ofHash(parse(Files.readString(path))), null);
+            return Files.exists(path) ? ApiKey.ofHash(parse(Files.readString(path))) : null;
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read the API key in " + path + ": " + e, e);
         }

@@ -1,6 +1,7 @@
 package io.ibid.server.cluster;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.auth.ApiKey;
@@ -69,6 +70,17 @@ public interface Cluster {
 
     /** Holds every database for a backup, the main one first, whichever servers lead them. The caller closes the sources. */
     List<BackupSource> backupSources();
+
+    /**
+     * The body of {@code GET /api/v5/cluster}. Asks the other servers for their {@link #describeReplicas}.
+     *
+     * @param allDatabases whether to show more than the main one
+     * @param hashes whether every replica is to read and hash its store
+     */
+    Value describe(boolean allDatabases, boolean hashes);
+
+    /** The replicas on this server, in a form that only {@link #describe} reads. */
+    Value describeReplicas(boolean hashes);
 
     /** The operator key of all servers; null until one is set. */
     @Nullable

@@ -529,6 +529,18 @@ paths:
         '409': {description: '`http/conflict`: the main database cannot be dropped.', content: *failure}
         <<: *errors
 
+  /api/v5/cluster:
+    get:
+      operationId: describeCluster
+      tags: [databases]
+      summary: List the servers of the cluster, the leader of each database, and the lag of its followers
+      x-role: admin
+      parameters:
+        - {name: hashes, in: query, schema: {type: boolean}, description: Also hash every replica. Needs the operator key.}
+      responses:
+        '200': {description: 'The cluster; without one, `id` is null.', content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}}
+        <<: *errors
+
   # ---- operations
 
   /health:
@@ -1091,6 +1103,52 @@ components:
         id: {type: string}
         main: {type: boolean}
         error: {type: string, nullable: true, description: Why the database could not be opened.}
+    Cluster:
+      type: object
+      required: [id, warnings, servers, databases]
+      properties:
+        id: {type: string, nullable: true}
+        kafka:
+          type: object
+          required: [brokers, error]
+          properties:
+            brokers: {type: string}
+            error: {type: string, nullable: true, description: Why Kafka did not respond to the last check.}
+        objectStore: {type: string, nullable: true}
+        warnings: {type: array, items: {type: string}}
+        servers: {type: array, items: {$ref: '#/components/schemas/ClusterServer'}}
+        databases: {type: array, items: {$ref: '#/components/schemas/ClusterDatabase'}}
+    ClusterServer:
+      type: object
+      required: [name, address, url, version, database, self, leads, error]
+      properties:
+        name: {type: string}
+        address: {type: string, description: 'Its port for the other servers, by which other fields name it.'}
+        url: {type: string}
+        version: {type: string}
+        database: {type: string, description: Its main database.}
+        self: {type: boolean}
+        leads: {type: array, items: {type: string}}
+        error: {type: string, nullable: true, description: Why it could not be asked.}
+    ClusterDatabase:
+      type: object
+      required: [id, topic, leader, term, replicas]
+      properties:
+        id: {type: string}
+        topic: {type: string}
+        leader: {type: string, nullable: true}
+        term: {type: integer, format: int64}
+        replicas: {type: array, items: {$ref: '#/components/schemas/ClusterReplica'}}
+    ClusterReplica:
+      type: object
+      required: [server, role, lag, error]
+      properties:
+        server: {type: string}
+        role: {type: string, enum: [leader, follower, catching-up, failed]}
+        lag: {type: integer, format: int64, description: Records of the log that it has yet to apply.}
+        error: {type: string, nullable: true}
+        hash: {type: string}
+        hashOffset: {type: integer, format: int64, description: Replicas with equal offsets must have equal hashes.}
 
     # ---- operations
 

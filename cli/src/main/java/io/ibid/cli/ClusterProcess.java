@@ -1,0 +1,21 @@
+package io.ibid.cli;
+
+import io.ibid.cluster.node.ClusterNode;
+import io.ibid.cluster.node.NodeOptions;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+
+/** {@code serve --kafka}: one server of a cluster, until somebody ends the process. */
+final class ClusterProcess {
+    private ClusterProcess() {}
+
+    static int serve(ServiceLifecycle lifecycle, NodeOptions cluster, ServerOptions http, Address peerPort)
+            throws InterruptedException {
+        ClusterNode node = lifecycle.own(ClusterNode.open(cluster));
+        Server server = Server.start(node, http.extraMeters(node.meters()));
+        lifecycle.announce(server, http);
+        lifecycle.announcePeerPort(server.listenForPeers(peerPort.toString()));
+        node.awaitReady(server);
+        return lifecycle.serve();
+    }
+}

@@ -1,0 +1,113 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlLog;
+import io.ibid.cluster.control.ControlRecord.Constant;
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.cluster.control.ControlRecord.Drop;
+import io.ibid.cluster.control.ControlRecord.OperatorKey;
+import io.ibid.cluster.control.ControlState;
+import io.ibid.cluster.control.Topics;
+import io.ibid.cluster.objects.Agreement;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.auth.ApiKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The cluster's databases, operator key and constants, and the changes to them. Thread-safe. */
+final class Catalog implements Agreement {
+    private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+    private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Topics topics;
+    private final ControlLog log;
+
+    Catalog(Topics topics, ControlLog log) {
+        this.topics = topics;
+        this.log = log;
+    }
+
+    ControlState state() {
+        return log.state();
+    }
+
+    ControlState refresh() {
+        return log.refresh(REFRESH_TIMEOUT);
+    }
+
+    /** Creates an empty database; false if the id is taken. */
+    boolean create(String id) {
+        if (refresh().database(id) != null) {
+            return false;
+        }
+        String topic = topics.createFor(id);
+        topics.requireSafe(topic);
+        boolean created = publish(new Create(id, topic, ReplicaFolder.newKeyFiles(id)));
+        if (!created) {
+            topics.delete(List.of(topic));
+        }
+        return created;
+    }
+
+    /** Makes a database known to all servers; false if the id is taken. */
+    boolean publish(Create database) {
+        ControlState state = log.append(database, "create the database " + database.id());
+        return state.topics().contains(database.topic())
+                || state.droppedTopics().contains(database.topic());
+    }
+
+    /** Each server then deletes its replica and the topic. */
+    void drop(Create database) {
+        log.append(new Drop(database.topic()), "drop the database " + database.id());
+    }
+
+    @Nullable
+    ApiKey operatorKey() {
+        OperatorKey current = state().operatorKey();
+        return current == null ? null : ApiKey.ofHash(current.hash().bytes());
+    }
+
+    /** Sets the first operator key, and returns whether this one is it. */
+    boolean proposeOperatorKey(ApiKey key) {
+        return state().operatorKey() == null && has(appendOperatorKey(0, key), key);
+    }
+
+    void replaceOperatorKey(ApiKey key) {
+        ControlState state = refresh();
+        while (!has(state, key)) {
+            long replaced = state.operatorKeyGeneration();
+            state = appendOperatorKey(replaced, key);
+            if (replaced > 0 && has(state, key)) {
+                LOG.warn("The operator key of this server differs from the cluster's, and replaces it on all servers");
+            }
+        }
+    }
+
+    private ControlState appendOperatorKey(long replaced, ApiKey key) {
+        return log.append(new OperatorKey(replaced + 1, new Value.Binary(key.hash())), "set the operator key");
+    }
+
+    private static boolean has(ControlState state, ApiKey key) {
+        OperatorKey current = state.operatorKey();
+        return current != null && current.hash().equals(new Value.Binary(key.hash()));
+    }
+
+    @Override
+    public @Nullable String get(String name) {
+        return state().constants().get(name);
+    }
+
+    @Override
+    public String propose(String name, String value) {
+        String known = get(name);
+        if (known != null) {
+            return known;
+        }
+        log.append(new Constant(name, value), "set " + name);
+        return Objects.requireNonNull(get(name));
+    }
+}

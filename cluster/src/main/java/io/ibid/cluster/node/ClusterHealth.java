@@ -1,0 +1,87 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.control.Topics;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Watches whether Kafka responds and whether the topics are still safe, and logs each change. Thread-safe. */
+final class ClusterHealth {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterHealth.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+
+    private final Topics topics;
+    private final Catalog catalog;
+    private final String brokers;
+
+    private volatile @Nullable String kafkaError;
+    private volatile List<String> warnings = List.of();
+
+    ClusterHealth(Topics topics, Catalog catalog, KafkaSettings kafka) {
+        this.topics = topics;
+        this.catalog = catalog;
+        this.brokers = kafka.brokers();
+    }
+
+    /** Why the last {@link #checkKafka} failed; null if it did not. */
+    @Nullable
+    String kafkaError() {
+        return kafkaError;
+    }
+
+    /** The findings of the last {@link #checkTopics}. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    void checkKafka() {
+        try {
+            topics.endOffset(topics.control(), PROBE_TIMEOUT);
+            kafkaResponds(null);
+        } catch (IbidException e) {
+            kafkaResponds(e.getMessage());
+        }
+    }
+
+    private synchronized void kafkaResponds(@Nullable String error) {
+        if (error != null && kafkaError == null) {
+            LOG.warn("Kafka at {} does not respond: {}", brokers, error);
+        } else if (error == null && kafkaError != null) {
+            LOG.warn("Kafka at {} responds again", brokers);
+        }
+        kafkaError = error;
+    }
+
+    /** Anybody with the right can change a topic's settings while servers run. */
+    void checkTopics() {
+        List<String> names = new ArrayList<>(catalog.state().topics());
+        names.add(topics.control());
+        Set<String> found = new LinkedHashSet<>();
+        for (String topic : names) {
+            try {
+                List<String> risks = topics.requireSafe(topic);
+                if (!risks.isEmpty()) {
+                    found.add("Kafka has only one broker, so losing its disk loses acknowledged writes: "
+                            + String.join("; ", risks) + ". Use three brokers in production");
+                }
+            } catch (IbidException e) {
+                if (e.code() == ErrorCode.CLUSTER_UNAVAILABLE) {
+                    return; // checkKafka reports it
+                }
+                if (!catalog.state().droppedTopics().contains(topic)) {
+                    found.add(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+        found.stream().filter(warning -> !warnings.contains(warning)).forEach(warning -> LOG.warn("{}", warning));
+        warnings = List.copyOf(found);
+    }
+}

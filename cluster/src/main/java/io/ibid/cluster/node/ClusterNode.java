@@ -1,0 +1,280 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.cluster.objects.ClusterBackup;
+import io.ibid.cluster.objects.DatabaseObjects;
+import io.ibid.cluster.placement.ServerInfo;
+import io.ibid.cluster.replica.ReplicaStatus;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.Server;
+import io.ibid.server.auth.ApiKey;
+import io.ibid.server.cluster.Cluster;
+import io.ibid.server.cluster.Member;
+import io.ibid.server.http.Failure;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One server's place in a cluster on Kafka. {@link #open} it, start a {@code Server} with it, and close it after that server. Thread-safe.
+ */
+public final class ClusterNode implements Cluster, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
+    private static final Duration READY_POLL = Duration.ofMillis(20);
+    private static final Duration WAIT_WARNING = Duration.ofSeconds(15);
+
+    private final NodeOptions options;
+    private final DatabaseDirectory.Lock dataFolderLock;
+    private final Connection connection;
+    private final Catalog catalog;
+    private final ClusterMeters meters = new ClusterMeters();
+    /** Null until the server has joined. */
+    private volatile @Nullable Participation participation;
+
+    private ClusterNode(NodeOptions options, DatabaseDirectory.Lock dataFolderLock, Connection connection) {
+        this.options = options;
+        this.dataFolderLock = dataFolderLock;
+        this.connection = connection;
+        this.catalog = connection.catalog();
+    }
+
+    /**
+     * Founds or joins the cluster, with the data of a single server if the folder holds any. A server that has been in the cluster before
+     * waits for Kafka as long as it takes.
+     *
+     * @throws IbidException if Kafka is unreachable or unsafe, or the folder and the cluster do not belong together
+     */
+    public static ClusterNode open(NodeOptions options) {
+        options.kafka().warnings().forEach(warning -> LOG.warn("{}", warning));
+        DatabaseDirectory.Lock lock = ReplicaFolder.lockDataFolder(options.dataFolder());
+        try {
+            return new ClusterNode(options, lock, Connection.open(options));
+        } catch (RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /** The metrics of this server's replicas. */
+    public MeterBinder meters() {
+        return meters;
+    }
+
+    /**
+     * Waits until the server is in the cluster and can serve its main database, by leading or by forwarding.
+     *
+     * @throws IbidException if it would wait in vain
+     */
+    public void awaitReady(Server server) throws InterruptedException {
+        long warnAtNs = System.nanoTime() + WAIT_WARNING.toNanos();
+        while (true) {
+            String obstacle = obstacle();
+            if (obstacle == null && server.awaitLeader(Duration.ZERO)) {
+                return;
+            }
+            if (System.nanoTime() - warnAtNs > 0) {
+                LOG.warn("Waiting for {}", obstacle == null ? "the leader to open the database" : obstacle);
+                warnAtNs = System.nanoTime() + WAIT_WARNING.toNanos();
+            }
+            Thread.sleep(READY_POLL);
+        }
+    }
+
+    private @Nullable String obstacle() {
+        Participation joined = joined();
+        String id = options.main().databaseId();
+        Create main = Objects.requireNonNull(catalog.state().database(id));
+        ReplicaStatus local = joined.replicas.slot(main).status();
+        if (local.state() == ReplicaStatus.State.FAILED) {
+            throw unavailable("cannot replicate the database " + id + ": " + local.problem());
+        }
+        String refusal = joined.membership.failure();
+        if (refusal != null) {
+            throw unavailable(refusal);
+        }
+        if (joined.addresses().isEmpty()) {
+            return "Kafka's group coordinator; it needs as many brokers as offsets.topic.replication.factor says";
+        }
+        String leader = joined.leaderOf(main);
+        return leader != null && joined.addresses().contains(leader)
+                ? null
+                : "a leader of the database " + id + (local.problem() == null ? "" : ": " + local.problem());
+    }
+
+    @Override
+    public DatabaseOptions mainOptions() {
+        return options.main();
+    }
+
+    @Override
+    public byte[] secret(String purpose) {
+        return options.key().derive("server " + purpose);
+    }
+
+    @Override
+    public void join(Member member) {
+        participation = new Participation(options, connection, meters, member);
+    }
+
+    @Override
+    public void handOver() {
+        Participation joined = participation;
+        if (joined != null && joined.addresses().size() > 1) {
+            joined.leave();
+        }
+    }
+
+    @Override
+    public void leave() {
+        Participation joined = participation;
+        if (joined != null) {
+            joined.leave();
+        }
+    }
+
+    @Override
+    public Collection<String> databaseIds() {
+        return catalog.state().databases().stream().map(Create::id).toList();
+    }
+
+    @Override
+    public void refresh() {
+        catalog.refresh();
+    }
+
+    @Override
+    public @Nullable String leaderOf(String databaseId) {
+        Participation joined = participation;
+        Create database = catalog.state().database(databaseId);
+        return joined == null || database == null ? null : joined.leaderOf(database);
+    }
+
+    @Override
+    public Collection<String> members() {
+        Participation joined = participation;
+        return joined == null ? List.of() : joined.addresses();
+    }
+
+    @Override
+    public boolean create(String databaseId) {
+        return catalog.create(databaseId);
+    }
+
+    @Override
+    public boolean drop(String databaseId) {
+        Create database = catalog.refresh().database(databaseId);
+        if (database == null) {
+            return false;
+        }
+        String problem = "cannot drop the database " + databaseId + ": it is the main database of ";
+        if (database.equals(catalog.state().databases().getFirst())) {
+            throw Failure.conflict(problem + "the cluster").refusal();
+        }
+        for (ServerInfo server : joined().membership.servers()) {
+            if (server.database().equals(database.id())) {
+                throw Failure.conflict(problem + "the server " + server.url()).refusal();
+            }
+        }
+        catalog.drop(database);
+        return true;
+    }
+
+    @Override
+    public @Nullable ApiKey operatorKey() {
+        return catalog.operatorKey();
+    }
+
+    @Override
+    public boolean proposeOperatorKey(ApiKey generated) {
+        return catalog.proposeOperatorKey(generated);
+    }
+
+    @Override
+    public void replaceOperatorKey(ApiKey given) {
+        catalog.replaceOperatorKey(given);
+    }
+
+    @Override
+    public List<BackupSource> backupSources() {
+        catalog.refresh();
+        List<DatabaseObjects> databases = joined().replicas.slots().stream()
+                .map(slot -> {
+                    ReplicaSlot.Open open = slot.open();
+                    if (open == null) {
+                        throw unavailable(
+                                "cannot back up the database " + slot.database().id()
+                                        + ": its replica on this server is not open; try again, or ask another server");
+                    }
+                    return open.objects();
+                })
+                .toList();
+        return ClusterBackup.sources(options.main().databaseId(), databases);
+    }
+
+    @Override
+    public Value describeReplicas(boolean hashes) {
+        return joined().status.report(hashes);
+    }
+
+    @Override
+    public Value describe(boolean allDatabases, boolean hashes) {
+        Participation joined = joined();
+        List<Create> databases = catalog.state().databases().stream()
+                .filter(database ->
+                        allDatabases || database.id().equals(options.main().databaseId()))
+                .toList();
+        ClusterReport report = new ClusterReport(
+                joined.self.address(), joined.status.ask(joined.membership.servers(), hashes), databases);
+        List<Value> warnings =
+                joined.health.warnings().stream().<Value>map(Value::of).toList();
+        return Value.Struct.builder()
+                .put("id", Value.of(options.key().clusterId()))
+                .put(
+                        "kafka",
+                        Value.Struct.builder()
+                                .put("brokers", Value.of(options.kafka().brokers()))
+                                .put("error", ReplicaReport.textOrNull(joined.health.kafkaError()))
+                                .build())
+                .put(
+                        "objectStore",
+                        ReplicaReport.textOrNull(connection.objects().location()))
+                .put("warnings", new Value.Array(warnings))
+                .put("servers", report.serverRows())
+                .put("databases", report.databaseRows())
+                .build();
+    }
+
+    private Participation joined() {
+        Participation joined = participation;
+        if (joined == null) {
+            throw unavailable("this server has not joined its cluster yet");
+        }
+        return joined;
+    }
+
+    private static IbidException unavailable(String message) {
+        return new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, message);
+    }
+
+    @Override
+    public void close() {
+        try (dataFolderLock;
+                connection) {
+            Participation joined = participation;
+            if (joined != null) {
+                joined.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlLog;
+import io.ibid.cluster.control.Topics;
+import io.ibid.cluster.objects.ClusterObjects;
+import io.ibid.core.error.IbidException;
+
+/** What a server shares with the rest of its cluster: the topics, the control topic's contents, and the object store. */
+record Connection(Topics topics, ControlLog log, Catalog catalog, ClusterObjects objects) implements AutoCloseable {
+
+    /** Founds or joins the cluster. Afterwards the main database exists, and each database has a folder. */
+    static Connection open(NodeOptions options) {
+        Startup startup = new Startup(options);
+        while (true) {
+            try {
+                return attempt(options, startup);
+            } catch (IbidException e) {
+                startup.retryOrThrow(e);
+            }
+        }
+    }
+
+    private static Connection attempt(NodeOptions options, Startup startup) {
+        Topics topics = new Topics(options.kafka(), options.key());
+        ControlLog log = null;
+        ClusterObjects objects = null;
+        try {
+            startup.findCluster(topics);
+            log = new ControlLog(options.kafka(), options.key(), topics);
+            Catalog catalog = new Catalog(topics, log);
+            catalog.refresh();
+            objects = ClusterObjects.open(options.objectStore(), options.key(), options.kafka(), catalog);
+            startup.prepareDatabases(topics, catalog, objects);
+            return new Connection(topics, log, catalog, objects);
+        } catch (RuntimeException e) {
+            try (topics;
+                    ControlLog openLog = log;
+                    ClusterObjects openObjects = objects) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        try (topics;
+                log) {
+            objects.close();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.peer.runtime.folder.ReplicaFolder.Marker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The folders of this server's replicas. The only folder that it ever deletes is one whose marker names a dropped database. */
+record DataFolder(NodeOptions options) {
+    Path main() {
+        return options.folder(options.main().databaseId());
+    }
+
+    /**
+     * The marker of the main database; null if this server is new to the cluster.
+     *
+     * @throws IbidException {@code validation/invalid} if it belongs to another cluster
+     */
+    @Nullable
+    Marker mainMarker() {
+        Marker marker = ReplicaFolder.marker(main());
+        String clusterId = options.key().clusterId();
+        if (marker != null && !marker.clusterId().equals(clusterId)) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    main() + " belongs to the cluster " + marker.clusterId() + ", but the cluster key is that of "
+                            + clusterId + "; use the key file of the other servers, or another data folder");
+        }
+        return marker;
+    }
+
+    /** See {@link ReplicaFolder#prepare}. */
+    void prepare(Create database) {
+        Marker marker = new Marker(options.key().clusterId(), database.topic());
+        ReplicaFolder.prepare(options.folder(database.id()), database.id(), marker, database.keyFiles());
+    }
+
+    /** Deletes the replicas of these dropped topics, which must be closed. */
+    void delete(Set<String> droppedTopics) {
+        for (Path folder : folders()) {
+            Marker marker = ReplicaFolder.marker(folder);
+            if (marker != null && droppedTopics.contains(marker.topic())) {
+                ReplicaFolder.delete(folder, String.valueOf(folder.getFileName()));
+            }
+        }
+    }
+
+    private List<Path> folders() {
+        try (Stream<Path> entries = Files.list(options.dataFolder())) {
+            return entries.toList();
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot list " + options.dataFolder() + ": " + e, e);
+        }
+    }
+}

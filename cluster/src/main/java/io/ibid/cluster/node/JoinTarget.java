@@ -1,0 +1,42 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.cluster.control.Topics;
+import io.ibid.cluster.objects.Join;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.auth.ApiKey;
+import io.ibid.server.auth.ApiKeyFile;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster, as the folder of a single server that joins it sees it. */
+record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
+    @Override
+    public @Nullable String topicOf(String databaseId) {
+        Create database = catalog.state().database(databaseId);
+        return database == null ? null : database.topic();
+    }
+
+    @Override
+    public String createTopic(String databaseId) {
+        String topic = topics.createFor(databaseId);
+        topics.requireSafe(topic);
+        return topic;
+    }
+
+    @Override
+    public void deleteTopic(String topic) {
+        topics.delete(List.of(topic));
+    }
+
+    /** The operator key comes first, so that a crash in between cannot lose it. */
+    @Override
+    public boolean publish(String databaseId, String topic, Path folder) {
+        ApiKey saved = new ApiKeyFile(folder).read();
+        if (saved != null) {
+            catalog.proposeOperatorKey(saved);
+        }
+        return catalog.publish(new Create(databaseId, topic, ReplicaFolder.keyFiles(folder, databaseId)));
+    }
+}

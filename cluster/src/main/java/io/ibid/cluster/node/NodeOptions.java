@@ -1,0 +1,49 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.objects.ObjectStoreSettings;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a server of a cluster is started.
+ *
+ * @param main the database of requests that name none; the others get folders beside its folder
+ * @param name what operators and devices call this server
+ */
+public record NodeOptions(
+        KafkaSettings kafka,
+        ClusterKey key,
+        DatabaseOptions main,
+        String name,
+        @Nullable ObjectStoreSettings objectStore,
+        Upstream upstream) {
+
+    /**
+     * Whom the leader of the main database syncs with, as a regional server.
+     *
+     * @param setUp runs at the start of each term, before any statement
+     */
+    public record Upstream(List<String> addresses, Consumer<OpenDatabase> setUp) {
+        public static final Upstream NONE = new Upstream(List.of(), database -> {});
+    }
+
+    DatabaseOptions database(String id) {
+        return id.equals(main.databaseId()) ? main : main.sibling(id);
+    }
+
+    Path folder(String id) {
+        return dataFolder().resolve(id);
+    }
+
+    Path dataFolder() {
+        Path folder = Objects.requireNonNull(main.directory(), "a replica needs a folder");
+        return Objects.requireNonNull(folder.toAbsolutePath().normalize().getParent());
+    }
+}

@@ -1,0 +1,63 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.replica.ReplicaStatus;
+import io.ibid.cluster.replica.StoreHash;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What one server reports about its own replicas. */
+final class ReplicaReport {
+    static final Value LEADER = Value.of("leader");
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+
+    private ReplicaReport() {}
+
+    /**
+     * One entry for each replica, by topic.
+     *
+     * @param hashes whether to read and hash each store
+     */
+    static Value.Struct of(List<ReplicaSlot> slots, boolean hashes) {
+        Value.Struct.Builder replicas = Value.Struct.builder();
+        slots.forEach(slot -> replicas.put(slot.database().topic(), of(slot, hashes)));
+        return replicas.build();
+    }
+
+    private static Value.Struct of(ReplicaSlot slot, boolean hashes) {
+        Value.Struct.Builder replica = Value.Struct.builder();
+        String error = null;
+        ReplicaSlot.Open open = slot.open();
+        if (hashes && open != null) {
+            try {
+                StoreHash hash = open.replica().hash(CATCH_UP_TIMEOUT);
+                replica.put("hash", Value.of(hash.sha256())).put("hashOffset", Value.of(hash.version()));
+            } catch (IbidException e) {
+                error = e.getMessage();
+            }
+        }
+        ReplicaStatus status = slot.status();
+        return replica.put("role", role(status))
+                .put("term", Value.of(status.term()))
+                .put("offset", Value.of(status.offset()))
+                .put("lag", Value.of(status.lag()))
+                .put("error", textOrNull(status.problem() == null ? error : status.problem()))
+                .build();
+    }
+
+    private static Value role(ReplicaStatus status) {
+        return switch (status.state()) {
+            case LEADING -> LEADER;
+            case FOLLOWING, CLAIMING -> Value.of("follower");
+            case CATCHING_UP -> Value.of("catching-up");
+            case FAILED, CLOSED -> Value.of("failed");
+        };
+    }
+
+    static Value textOrNull(@Nullable String text) {
+        return text == null ? Value.NULL : Value.of(text);
+    }
+}

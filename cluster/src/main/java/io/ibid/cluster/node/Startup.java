@@ -1,0 +1,129 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.control.ControlRecord.Create;
+import io.ibid.cluster.control.ControlState;
+import io.ibid.cluster.control.Topics;
+import io.ibid.cluster.objects.ClusterObjects;
+import io.ibid.cluster.objects.Join;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.ReplicaFolder.Marker;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The steps with which a server founds or joins a cluster, and the mistakes for which it refuses to. */
+final class Startup {
+    private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final NodeOptions options;
+    private final DataFolder data;
+    private final @Nullable Marker marker;
+
+    Startup(NodeOptions options) {
+        this.options = options;
+        this.data = new DataFolder(options);
+        this.marker = data.mainMarker();
+    }
+
+    /** Whether this server was in the cluster before. It then outlasts an outage of Kafka, while a new one more likely has a wrong address. */
+    boolean isRestart() {
+        return marker != null;
+    }
+
+    /** Waits before the next attempt, or throws the failure if waiting is of no use. */
+    void retryOrThrow(IbidException failure) {
+        boolean isOutage =
+                failure.code() == ErrorCode.CLUSTER_UNAVAILABLE || failure.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN;
+        if (!isRestart() || !isOutage || Thread.currentThread().isInterrupted()) {
+            throw failure;
+        }
+        LOG.warn("Waiting for Kafka: {}", failure.getMessage());
+        LockSupport.parkNanos(RETRY.toNanos());
+    }
+
+    /** Finds the control topic, or creates it. */
+    void findCluster(Topics topics) {
+        List<String> clusters = topics.clusters();
+        String clusterId = options.key().clusterId();
+        if (!clusters.contains(clusterId)) {
+            if (isRestart()) {
+                throw lost("the topic " + topics.control());
+            }
+            if (!clusters.isEmpty()) {
+                LOG.warn(
+                        "Founding the new cluster {}, although these brokers already hold {}. To join an existing cluster,"
+                                + " start with its key file and an empty data folder",
+                        clusterId,
+                        clusters.size() == 1 ? "the cluster " + clusters.getFirst() : clusters.size() + " others");
+            }
+            topics.create(topics.control());
+        }
+        topics.requireSafe(topics.control());
+    }
+
+    /** Gives the cluster this server's main database if it lacks it, and gives this server a folder for each database. */
+    void prepareDatabases(Topics topics, Catalog catalog, ClusterObjects objects) {
+        data.delete(catalog.state().droppedTopics());
+        Join.run(options.main(), objects, new JoinTarget(topics, catalog));
+        Marker current = data.mainMarker();
+        if (current != null && !catalog.state().topics().contains(current.topic())) {
+            throw lost("the database of the topic " + current.topic());
+        }
+        if (catalog.state().databases().isEmpty()) {
+            catalog.create(options.main().databaseId());
+        }
+        ControlState state = catalog.state();
+        checkMain(state);
+        for (Create database : state.databases()) {
+            requireSafe(topics, database);
+            data.prepare(database);
+        }
+    }
+
+    private void checkMain(ControlState state) {
+        String id = options.main().databaseId();
+        String first = state.databases().getFirst().id();
+        Create main = state.database(id);
+        if (main == null || !main.id().equals(id)) {
+            String ids = state.databases().stream().map(Create::id).collect(Collectors.joining(", "));
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "the cluster has no database " + id + ", only " + ids + "; start this server with --database "
+                            + first + ", as the first one was, and add databases with the command databases create");
+        }
+        if (!first.equals(id)) {
+            LOG.warn(
+                    "Requests that name no database go to {} on this server, but the cluster was founded with --database {}."
+                            + " Give all servers behind one address the same --database",
+                    id,
+                    first);
+        }
+    }
+
+    /** A further database whose topic is missing must not keep the server from starting, because only a running server can drop it. */
+    private void requireSafe(Topics topics, Create database) {
+        try {
+            topics.requireSafe(database.topic());
+        } catch (IbidException e) {
+            if (e.code() != ErrorCode.STORE_CORRUPT
+                    || database.id().equals(options.main().databaseId())) {
+                throw e;
+            }
+        }
+    }
+
+    private IbidException lost(String what) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT,
+                data.main() + " belongs to the cluster " + options.key().clusterId() + ", but Kafka at "
+                        + options.kafka()
+                        + " does not have " + what + "; check --kafka. If Kafka has lost its data, back up this folder"
+                        + " (backup --data), and restore the backup into a cluster with a new key");
+    }
+}

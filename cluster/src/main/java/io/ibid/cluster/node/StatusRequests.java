@@ -1,0 +1,69 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.node.ClusterReport.Response;
+import io.ibid.cluster.placement.ServerInfo;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.server.admin.ClusterHandler;
+import io.ibid.server.cluster.Member;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Asks the servers of the cluster for their {@link ReplicaReport}, and responds when they ask. Thread-safe. */
+final class StatusRequests {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
+
+    private final Member self;
+    private final LocalReplicas replicas;
+    /** Hashing reads every store, so requests take turns. */
+    private final ReentrantLock hashing = new ReentrantLock();
+
+    StatusRequests(Member self, LocalReplicas replicas) {
+        this.self = self;
+        this.replicas = replicas;
+    }
+
+    /** The responses of the servers, ordered by name. All are asked at once. */
+    List<Response> ask(List<ServerInfo> servers, boolean hashes) {
+        List<CompletableFuture<Response>> requests = servers.stream()
+                .sorted(Comparator.comparing(ServerInfo::name).thenComparing(ServerInfo::url))
+                .map(server -> CompletableFuture.supplyAsync(
+                        () -> ask(server, hashes),
+                        task -> Thread.ofPlatform().name("ibid-status").daemon().start(task)))
+                .toList();
+        return requests.stream().map(CompletableFuture::join).toList();
+    }
+
+    private Response ask(ServerInfo server, boolean hashes) {
+        if (server.address().equals(self.address())) {
+            return new Response(server, report(hashes), null);
+        }
+        try {
+            Member.Reply reply = self.get(
+                    server.address(), ClusterHandler.PATH + "?hashes=" + hashes, hashes ? HASH_TIMEOUT : TIMEOUT);
+            return reply.status() == 200
+                    ? new Response(server, (Value.Struct) Json.parse(reply.body()), null)
+                    : new Response(server, Value.Struct.EMPTY, "it responds with the status " + reply.status());
+        } catch (IbidException e) {
+            return new Response(server, Value.Struct.EMPTY, e.getMessage());
+        }
+    }
+
+    /** This server's own report. */
+    Value.Struct report(boolean hashes) {
+        if (!hashes) {
+            return ReplicaReport.of(replicas.slots(), false);
+        }
+        hashing.lock();
+        try {
+            return ReplicaReport.of(replicas.slots(), true);
+        } finally {
+            hashing.unlock();
+        }
+    }
+}

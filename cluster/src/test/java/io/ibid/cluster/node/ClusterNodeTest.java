@@ -1,0 +1,166 @@
+package io.ibid.cluster.node;
+
+import static io.ibid.cluster.node.TestCluster.OPERATOR_KEY;
+import static io.ibid.cluster.node.TestCluster.await;
+import static io.ibid.cluster.node.TestCluster.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.KafkaErrors;
+import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.TestKafka;
+import io.ibid.cluster.node.TestCluster.Node;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole servers in one JVM, on a real broker. */
+@Tag("slow")
+@Timeout(300)
+class ClusterNodeTest {
+    @TempDir
+    Path root;
+
+    private TestCluster cluster;
+
+    @BeforeEach
+    void connect() {
+        cluster = new TestCluster(root, KafkaSettings.of(TestKafka.bootstrap()));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void databases_move_when_a_server_joins_or_leaves_and_keep_their_documents() {
+        Node a = cluster.start("a");
+        a.create("shop");
+        a.put("demo", "first");
+        a.put("shop", "first");
+
+        Node b = cluster.start("b");
+        await(b::loads, List.of(1, 1)::equals);
+        b.put("demo", "second");
+        b.put("shop", "second");
+        Value.Struct status =
+                await(() -> a.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
+        assertThat(status.get("warnings").toString()).contains("only one broker", "min.insync.replicas=1");
+        assertThat(b.call("GET", "/metrics", "").body())
+                .contains("ibid_cluster_servers ", "ibid_cluster_lag_records{database=\"shop\"}");
+
+        a.stop();
+        await(b::loads, List.of(2)::equals);
+        assertThat(b.ids("demo")).containsExactlyInAnyOrder("first", "second");
+        assertThat(b.ids("shop")).containsExactlyInAnyOrder("first", "second");
+
+        assertThat(b.call("DELETE", "/api/v5/databases/demo", "").statusCode()).isEqualTo(409);
+        assertThat(b.call("DELETE", "/api/v5/databases/shop", "").statusCode()).isIn(200, 404);
+        await(() -> Files.exists(root.resolve("b/shop")), exists -> !exists);
+        await(cluster::topics, topics -> topics.size() == 2);
+        b.create("shop");
+        b.put("shop", "third");
+
+        // This server missed the drop, and still has the folder of the first shop.
+        Node returned = cluster.start("a");
+        await(() -> returned.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
+        assertThat(returned.ids("shop")).containsExactly("third");
+    }
+
+    private static boolean hasEqualHashes(Value.Struct status) {
+        return rows(status, "databases").stream().allMatch(database -> {
+            List<Value> hashes = rows(database, "replicas").stream()
+                    .map(replica -> replica.get("hash"))
+                    .toList();
+            return hashes.size() == 2
+                    && hashes.getFirst() instanceof Value.Text
+                    && hashes.getFirst().equals(hashes.getLast());
+        });
+    }
+
+    @Test
+    void the_operator_key_is_generated_once_and_a_given_one_replaces_it_everywhere() {
+        Node a = cluster.start(cluster.options("a", "demo"), null);
+        String generated = a.server.generatedApiKey();
+        Node b = cluster.start(cluster.options("b", "demo"), null);
+        assertThat(b.server.generatedApiKey()).isNull();
+        assertThat(b.send("GET", "/api/v5/cluster", "", generated).statusCode()).isEqualTo(200);
+
+        b.stop();
+        cluster.start("b");
+
+        await(() -> a.send("GET", "/api/v5/cluster", "", OPERATOR_KEY).statusCode(), status -> status == 200);
+        assertThat(await(() -> a.send("GET", "/api/v5/cluster", "", generated).statusCode(), status -> status < 500))
+                .isEqualTo(401);
+    }
+
+    @Test
+    void a_start_that_would_harm_the_cluster_or_the_folder_is_refused() throws Exception {
+        NodeOptions options = cluster.options("a", "demo");
+        Node a = cluster.start("a");
+        a.put("demo", "kept");
+        assertRefused(options, "in use");
+        a.stop();
+
+        assertRefused(cluster.options("b", "dmeo"), "the cluster has no database dmeo, only demo", "--database demo");
+        assertRefused(cluster.options("b", "DEMO"), "--database demo");
+        assertRefused(
+                new NodeOptions(cluster.kafka, ClusterKey.random(), options.main(), "a", null, options.upstream()),
+                "belongs to the cluster " + cluster.key.clusterId(),
+                "use the key file of the other servers");
+
+        String topic = cluster.topics().stream()
+                .filter(name -> name.contains("-demo-"))
+                .findFirst()
+                .orElseThrow();
+        setRetention(topic);
+        assertRefused(options, topic, "could lose data", "retention.ms=86400000");
+
+        cluster.deleteTopics();
+        await(cluster::topics, List::isEmpty);
+        assertRefused(options, "does not have the topic ibid-" + cluster.key.clusterId() + "-control");
+
+        assertThat(Inspection.run(options.main())).isEmpty();
+        try (OpenDatabase alone = OpenDatabase.open(options.main())) {
+            assertThatThrownBy(() -> alone.execute("DELETE FROM things", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                            .close())
+                    .hasMessageContaining("only the cluster may change it");
+        }
+    }
+
+    private void setRetention(String topic) throws Exception {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        AlterConfigOp oneDay = new AlterConfigOp(new ConfigEntry("retention.ms", "86400000"), AlterConfigOp.OpType.SET);
+        try (Admin admin = Admin.create(cluster.kafka.admin("test"))) {
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(oneDay)))
+                    .all()
+                    .get();
+            await(
+                    () -> KafkaErrors.await(
+                                    admin.describeConfigs(List.of(resource)).all())
+                            .get(resource),
+                    config -> config.get("retention.ms").value().equals("86400000"));
+        }
+    }
+
+    private static void assertRefused(NodeOptions options, String... words) {
+        assertThatThrownBy(() -> ClusterNode.open(options).close()).hasMessageContainingAll(words);
+    }
+}
