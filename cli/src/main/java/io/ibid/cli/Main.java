@@ -43,6 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             KeysCommand.class,
             RevocationsCommand.class,
             DatabasesCommand.class,
+            FeedsCommand.class,
             AuditCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

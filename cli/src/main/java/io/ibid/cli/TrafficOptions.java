@@ -122,7 +122,7 @@ final class TrafficOptions {
         return rate;
     }
 
-    private static @Nullable Long bytes(String option, @Nullable String text, long max) {
+    static @Nullable Long bytes(String option, @Nullable String text, long max) {
         if (text == null) {
             return null;
         }

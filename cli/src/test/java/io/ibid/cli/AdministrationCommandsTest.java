@@ -55,6 +55,40 @@ final class AdministrationCommandsTest {
     }
 
     @Test
+    void a_feed_is_created_listed_updated_and_deleted() {
+        // Nothing is written to the collection, so the webhook is never called.
+        Result created = run(
+                KEY,
+                "feeds",
+                "create",
+                "f",
+                "--collection",
+                "unused",
+                "--retention",
+                "2MiB",
+                "--webhook",
+                "https://hook.invalid/path");
+        assertThat(created.out()).matches("[A-Za-z0-9+/]{43}=\\R");
+        assertThat(created.err()).contains("shown only this once");
+        assertThat(run(KEY, "feeds", "list").out())
+                .contains("https://hook.invalid", "streaming")
+                .doesNotContain("/path");
+        assertThat(run(KEY, "feeds", "update", "f", "--concurrency", "4").out()).contains("updated the feed");
+        assertThat(run(KEY, "feeds", "show", "f").out())
+                .contains("2097152", "\"concurrency\":4")
+                .doesNotContain(created.out().strip());
+
+        assertThat(run(KEY, "feeds", "create", "g").err()).contains("--webhook URL or --topic TOPIC");
+        assertThat(run(KEY, "feeds", "create", "g", "--topic", "t").err()).contains("this server has no --kafka");
+        assertThat(run(KEY, "feeds", "update", "f", "--topic", "t", "--concurrency", "4")
+                        .err())
+                .contains("not both");
+        assertThat(run(KEY, "feeds", "delete", "f", "--backfill").err()).contains("only be used with feeds create");
+        assertThat(run(KEY, "feeds", "delete", "f").out()).contains("deleted the feed");
+        assertThat(run(KEY, "feeds", "show", "f").err()).contains("has no feed f");
+    }
+
+    @Test
     void revocations_are_created_and_listed() {
         assertThat(run(KEY, "revocations", "create", "--user", "o'neil", "--reason", "lost")
                         .code())

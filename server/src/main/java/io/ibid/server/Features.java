@@ -40,6 +40,9 @@ import io.ibid.server.cluster.ClusterFront;
 import io.ibid.server.console.ConsoleFiles;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.feed.Feeds;
+import io.ibid.server.feed.FeedsHandler;
+import io.ibid.server.feed.SinkTypes;
 import io.ibid.server.filter.RepeatedRequests;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.metrics.Metrics;
@@ -113,6 +116,7 @@ final class Features {
         if (options.acceptsDevices()) {
             addSync();
         }
+        addFeeds();
         addAdministration();
         options.extraRoutes().forEach(routes::add);
         addFilters(new Authentication(isOperatorKey, verifiers));
@@ -204,6 +208,17 @@ final class Features {
         routes.add(Route.database(POST, "/api/v4|v5/auth/revocations", Role.ADMIN, revocations::create));
         routes.add(Route.database(
                 GET, "/api/v5/auth/providers", Role.ADMIN, exchange -> exchange.sendJson(200, providers.describe())));
+    }
+
+    private void addFeeds() {
+        SinkTypes sinks = new SinkTypes(options.sinkTypes());
+        PerDatabase<Feeds> feeds = databases.attach(database -> new Feeds(database.open(), sinks, metrics.registry()));
+        FeedsHandler handler = new FeedsHandler(feeds, sinks, audit, options.clock());
+        routes.add(Route.database(POST, "/api/v5/feeds", Role.ADMIN, handler::create));
+        routes.add(Route.database(GET, "/api/v5/feeds", Role.ADMIN, handler::list));
+        routes.add(Route.database(GET, "/api/v5/feeds/{name}", Role.ADMIN, handler::show));
+        routes.add(Route.database(DELETE, "/api/v5/feeds/{name}", Role.ADMIN, handler::delete));
+        routes.add(Route.database(POST, "/api/v5/feeds/{name}/sink", Role.ADMIN, handler::updateSink));
     }
 
     private void addAdministration() {

@@ -1,6 +1,7 @@
 package io.ibid.server;
 
 import io.ibid.server.auth.IdentityProvider;
+import io.ibid.server.feed.SinkType;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.http.Limits;
 import io.ibid.server.routing.Route;
@@ -22,6 +23,7 @@ public final class ServerOptions {
     private @Nullable Path staticContent;
     private boolean servesConsole = true;
     private boolean acceptsDevices = true;
+    private List<SinkType> sinkTypes = List.of();
     private List<IdentityProvider> providers = List.of();
     private @Nullable String developmentToken;
     private List<Route> extraRoutes = List.of();
@@ -107,6 +109,16 @@ public final class ServerOptions {
 
     public ServerOptions acceptsDevices(boolean accepts) {
         acceptsDevices = accepts;
+        return this;
+    }
+
+    /** Kinds of sinks for change feeds. Each replaces the provided one of its name, as a cluster does to offer its own brokers. */
+    public List<SinkType> sinkTypes() {
+        return sinkTypes;
+    }
+
+    public ServerOptions sinkTypes(List<SinkType> types) {
+        sinkTypes = List.copyOf(types);
         return this;
     }
 

@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /** Reads a text file of bounded size: UTF-8, or the encoding that its byte order mark names. */
-final class SmallFile {
+public final class SmallFile {
     private SmallFile() {}
 
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(CONFIG_FILE_BYTES.intValue() + 1);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Sends HTTP requests to one provider, with bounds on their time, their number and the size of the response. Follows no redirects. Errors
  * never quote the response, which may echo a token. Thread-safe; blocks.
  */
-final class ProviderClient {
+public final class ProviderClient {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
     private final String subject;
@@ -49,7 +49,7 @@ final class ProviderClient {
     }
 
     /** Parses a provider's URL. The error does not quote it, since it may contain a secret. */
-    static URI parseUrl(String subject, String text) {
+    public static URI parseUrl(String subject, String text) {
         URI url;
         try {
             url = new URI(text);
@@ -159,7 +159,8 @@ final class ProviderClient {
         body.writeBytes(bytes);
     }
 
-    private static String describe(Throwable failure) {
+    /** Continues a sentence about a service whose request has failed, without quoting its URL. */
+    public static String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ResponseTooLargeException) {
                 return "responded with more than " + PROVIDER_RESPONSE_BYTES.value() + " bytes";

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Signs requests to webhooks, once with each secret, so that a secret can be rotated without downtime. Thread-safe. */
 public final class WebhookSigner {
-    static final String HEADER = "ditto-signature";
+    public static final String HEADER = "ditto-signature";
 
     private static final Logger log = LoggerFactory.getLogger(WebhookSigner.class);
     private static final String HMAC = "HmacSHA256";
@@ -49,7 +49,7 @@ public final class WebhookSigner {
     }
 
     /** The value of the header: {@code t=SECONDS,v1=HEX,...}, each an HMAC of the seconds, a dot and the body. */
-    String sign(Instant now, String body) {
+    public String sign(Instant now, String body) {
         byte[] message = (now.getEpochSecond() + "." + body).getBytes(StandardCharsets.UTF_8);
         StringBuilder header = new StringBuilder("t=").append(now.getEpochSecond());
         for (SecretKeySpec key : keys) {

@@ -9,6 +9,7 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -47,6 +48,11 @@ public final class Metrics implements Filter, AutoCloseable {
     /** Adds meters of the whole process. */
     public void add(MeterBinder further) {
         further.bindTo(registry);
+    }
+
+    /** For the meters of other features. Those with the label {@code database} are shown to that database's keys. */
+    public MeterRegistry registry() {
+        return registry;
     }
 
     @Override

@@ -22,6 +22,7 @@ tags:
   - {name: legacy, description: The routes that came before DQL.}
   - {name: devices, description: 'Logins, sync and connected peers. An application that embeds a listener without sync has no logins.'}
   - {name: keys, description: The API keys of a database.}
+  - {name: feeds, description: The change feeds of a database.}
   - {name: databases, description: The databases of a server.}
   - {name: operations, description: 'Probes, metrics, backups and the audit log.'}
   - {name: demo, description: 'The links and peers of `ibid demo`.'}
@@ -489,6 +490,72 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         <<: *errors
 
+  # ---- feeds
+
+  /api/v5/feeds:
+    post:
+      operationId: createFeed
+      tags: [feeds]
+      summary: Create a change feed
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/FeedRequest'}
+            example: {name: billing, collection: invoices, condition: "state = 'paid'", sink: {type: webhook, url: 'https://billing.invalid/hook'}}
+      responses:
+        '201': {description: The feed records every later commit., content: &feed {application/json: {schema: {$ref: '#/components/schemas/Feed'}}}}
+        '409': {description: '`http/conflict`: the name is taken.', content: *failure}
+        <<: *bodyErrors
+    get:
+      operationId: listFeeds
+      tags: [feeds]
+      summary: List the change feeds, with their lag and their errors
+      x-role: admin
+      responses:
+        '200': {description: The feeds by name., content: {application/json: {schema: {$ref: '#/components/schemas/FeedList'}}}}
+        <<: *errors
+
+  /api/v5/feeds/{name}/sink:
+    post:
+      operationId: updateFeedSink
+      tags: [feeds]
+      summary: Change where a feed's events go
+      description: Pending events are kept. Unless the type changes, so are the fields that the body leaves out; null resets one.
+      x-role: admin
+      parameters: &feedName [{name: name, in: path, required: true, schema: {type: string}, example: billing}]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/SinkRequest'}, example: {concurrency: 8}}
+      responses:
+        '200': {description: The changed feed., content: *feed}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *bodyErrors
+
+  /api/v5/feeds/{name}:
+    get:
+      operationId: getFeed
+      tags: [feeds]
+      summary: Show a change feed
+      x-role: admin
+      parameters: *feedName
+      responses:
+        '200': {description: The feed., content: *feed}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *errors
+    delete:
+      operationId: deleteFeed
+      tags: [feeds]
+      summary: Delete a change feed and its pending events
+      x-role: admin
+      parameters: *feedName
+      responses:
+        '200': {description: The feed as it was., content: *feed}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *errors
+
   # ---- databases
 
   /api/v5/databases:
@@ -728,7 +795,7 @@ components:
       description: The credential is missing, wrong, expired or revoked, or its role or permissions do not allow the request.
       headers: {WWW-Authenticate: {required: true, schema: {type: string}}}
       content: *failure
-    NotFound: {description: 'There is no such database or key, or the commit of `X-DITTO-TXN-ID` did not arrive in time.', content: *failure}
+    NotFound: {description: 'There is no such database, key or feed, or the commit of `X-DITTO-TXN-ID` did not arrive in time.', content: *failure}
     TimedOut: {description: '`query/execution`: the request exceeded its time limit. A mutation was not applied.', content: *failure}
     TooLarge: {description: '`http/body-too-large`: the body exceeds its limit.', content: *failure}
     UnsupportedMediaType: {description: '`http/unsupported-media-type`: the body has another type or encoding.', content: *failure}
@@ -1057,6 +1124,68 @@ components:
       type: object
       required: [revocations]
       properties: {revocations: {type: array, items: {$ref: '#/components/schemas/Revocation'}}}
+
+    # ---- feeds
+
+    FeedRequest:
+      type: object
+      required: [name, sink]
+      additionalProperties: false
+      properties:
+        name: {type: string, pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$'}
+        collection: {type: string, nullable: true, description: The default is all collections.}
+        condition: {type: string, nullable: true, description: 'DQL, as in a subscription. It needs a collection.'}
+        backfill: {type: boolean, description: Whether the existing documents are sent too.}
+        retentionBytes: {type: integer, format: int64, minimum: 1024, description: The size that pending events may reach. The default is 1 GiB.}
+        sink: {$ref: '#/components/schemas/SinkRequest'}
+    SinkRequest:
+      description: A new sink needs `type`, and `url` for a webhook or `topic` for Kafka.
+      type: object
+      additionalProperties: false
+      properties:
+        type: {type: string, enum: [webhook, kafka]}
+        url: {type: string}
+        secret: {description: 'Signs the requests to a webhook: a string of base64, or a list of up to four. The default is a generated one.'}
+        concurrency: {type: integer, minimum: 1, maximum: 64, description: Requests to a webhook in flight at once. The default is 1.}
+        topic: {type: string}
+        brokers: {type: string, nullable: true, description: "`HOST:PORT[,...]`. The default is the cluster's own, which needs the operator key."}
+        partitions: {type: integer, minimum: 1, maximum: 1000, description: Used if the topic does not exist. The default is 10.}
+        properties: {type: object, nullable: true, additionalProperties: {type: string}, description: Settings of Kafka's client. They need the operator key.}
+    Sink:
+      description: A sink without its secrets.
+      type: object
+      required: [type]
+      properties:
+        type: {type: string}
+        origin: {type: string, description: The scheme and authority of a webhook's URL.}
+        secretCount: {type: integer}
+        concurrency: {type: integer}
+        topic: {type: string}
+        brokers: {type: string, nullable: true}
+        propertyNames: {type: array, items: {type: string}}
+    Feed:
+      type: object
+      required: [name, collection, condition, retentionBytes, createdAt, sink, state, error, failingSince, lagEvents, lagBytes, lagSeconds, deliveredEvents, droppedEvents]
+      properties:
+        name: {type: string}
+        collection: {type: string, nullable: true}
+        condition: {type: string, nullable: true}
+        retentionBytes: *int64
+        createdAt: *time
+        sink: {$ref: '#/components/schemas/Sink'}
+        state: {type: string, enum: [streaming, backfilling, failing]}
+        error: {type: string, nullable: true, description: Why the last attempt to deliver failed.}
+        failingSince: {<<: *time, nullable: true}
+        lagEvents: {<<: *int64, description: Events that the sink has not confirmed.}
+        lagBytes: *int64
+        lagSeconds: {type: number, description: The age of the oldest of them.}
+        deliveredEvents: *int64
+        droppedEvents: {<<: *int64, description: Pending events that `requeryRequired` has replaced.}
+        secret: {type: string, description: Only in the response to the request for which the server generated it.}
+    FeedList:
+      type: object
+      required: [feeds]
+      properties: {feeds: {type: array, items: {$ref: '#/components/schemas/Feed'}}}
 
     # ---- keys and databases
 

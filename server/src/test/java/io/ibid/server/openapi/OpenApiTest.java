@@ -221,7 +221,7 @@ final class OpenApiTest {
         expect(404, "sync");
         expect(404, "revokeKey");
         expect(404, "dropDatabase");
-        for (String create : List.of("createKey", "createDatabase")) {
+        for (String create : List.of("createKey", "createFeed", "createDatabase")) {
             expect(201, create);
             expect(409, create);
         }

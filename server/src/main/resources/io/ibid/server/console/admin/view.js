@@ -5,6 +5,7 @@ import { Empty, Forbidden, SideLink, SplitView } from '../ui/index.js';
 import { Audit } from './audit.js';
 import { Backup } from './backup.js';
 import { Databases } from './databases.js';
+import { Feeds } from './feeds.js';
 import { Indexes } from './indexes.js';
 import { Keys } from './keys.js';
 import { Monitoring } from './monitoring.js';
@@ -18,6 +19,7 @@ const GROUPS = {
     { id: 'monitoring', title: 'Monitoring', icon: 'activity', role: 'read', component: Monitoring },
     { id: 'audit', title: 'Audit log', icon: 'list', role: 'admin', component: Audit },
     { id: 'backup', title: 'Backup', icon: 'archive', role: 'admin', component: Backup },
+    { id: 'feeds', title: 'Change feeds', icon: 'plug', role: 'admin', component: Feeds },
   ],
   Storage: [
     { id: 'databases', title: 'Databases', icon: 'database', role: 'operator', component: Databases },

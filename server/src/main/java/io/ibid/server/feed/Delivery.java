@@ -1,0 +1,255 @@
+package io.ibid.server.feed;
+
+import static io.ibid.core.threshold.FeedThreshold.FEED_ACKNOWLEDGE_MS;
+import static io.ibid.core.threshold.FeedThreshold.FEED_BACKOFF_MS;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.FeedSet;
+import io.ibid.core.store.image.Outbox;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.feed.FeedStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves one feed's events from its outbox to its sink, on a thread of its own. It holds neither a lock nor a snapshot while it waits for the
+ * sink, so a slow sink delays nothing else. It retries every failure with backoff, for ever.
+ */
+final class Delivery {
+    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+    private static final long FIRST_BACKOFF_MS = 100;
+    private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+
+    /** A new store id adds an event without a commit, so an idle feed looks at its outbox this often. */
+    private static final long IDLE_POLL_MS = 1_000;
+
+    /** Why the feed does not advance, and since when. */
+    record Problem(String message, Instant since) {}
+
+    private final OpenDatabase database;
+    private final FeedStore store;
+    private final int feed;
+    private final FeedDefinition definition;
+    private final SinkTypes types;
+    private final Thread thread;
+    private volatile boolean isStopping;
+    private volatile @Nullable Problem problem;
+
+    // Confined to the thread.
+    private @Nullable Sink sink;
+    private long backoffMs = FIRST_BACKOFF_MS;
+    private long reportedDrops;
+
+    /** The sink has all events before this position. The store's position follows it. */
+    private Outbox.Position delivered;
+
+    private Outbox.Position stored;
+    private long storedAtNs = System.nanoTime();
+
+    Delivery(OpenDatabase database, int feed, FeedDefinition definition, SinkTypes types) {
+        this.database = database;
+        this.store = database.feeds();
+        this.feed = feed;
+        this.definition = definition;
+        this.types = types;
+        Outbox outbox = outbox();
+        this.reportedDrops = outbox.dropped();
+        this.delivered = outbox.first();
+        this.stored = outbox.first();
+        // A platform thread, because reading the store would pin a virtual one.
+        this.thread = Thread.ofPlatform()
+                .daemon()
+                .name("ibid-" + database.databaseId() + "-feed-" + definition.name())
+                .unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    int feed() {
+        return feed;
+    }
+
+    FeedDefinition definition() {
+        return definition;
+    }
+
+    Outbox outbox() {
+        return store.feeds().outbox(feed);
+    }
+
+    /** The age of the oldest pending event. */
+    double lagSeconds() {
+        long nowMs = System.currentTimeMillis();
+        return (double) (nowMs - Math.min(nowMs, store.oldestMs(feed))) / 1_000;
+    }
+
+    @Nullable
+    Problem problem() {
+        return problem;
+    }
+
+    private void run() {
+        try {
+            while (!isStopping && !database.isClosed()) {
+                try {
+                    stream();
+                } catch (SinkException | RuntimeException e) {
+                    if (!isStopping && !database.isClosed()) {
+                        report(e);
+                        backOff();
+                    }
+                }
+            }
+        } catch (InterruptedException stopping) {
+            // Only stop() interrupts this thread.
+        } finally {
+            finish();
+        }
+    }
+
+    /** Returns only when the feed stops. */
+    private void stream() throws SinkException, InterruptedException {
+        if (store.hasGap()) {
+            store.sweep();
+        }
+        reportDrops(outbox());
+        storePosition();
+        Sink connected = sink == null ? types.of(definition.sink()).open(new Fields(definition.sink())) : sink;
+        sink = connected;
+        connected.connect();
+        while (!isStopping) {
+            long commit = database.publishedCommit();
+            Outbox outbox = outbox();
+            reportDrops(outbox);
+            boolean isBackfilling = outbox.backfill() != null;
+            if (isBackfilling) {
+                storePosition(); // makes room for the next step
+                store.backfill(feed);
+            }
+            FeedSet.Events pending = store.events(feed, delivered);
+            if (!pending.events().isEmpty()) {
+                send(connected, pending);
+                continue;
+            }
+            storePositionIfDue();
+            recover();
+            if (!isBackfilling) {
+                database.awaitCommit(
+                        commit + 1, delivered.isAfter(stored) ? FEED_ACKNOWLEDGE_MS.value() : IDLE_POLL_MS);
+            }
+        }
+    }
+
+    private void send(Sink connected, FeedSet.Events pending) throws SinkException, InterruptedException {
+        delivered = pending.start();
+        List<FeedEvent> rest = pending.events();
+        // After an overflow the rest is obsolete, and requeryRequired comes next.
+        while (!rest.isEmpty() && !isStopping && !outbox().first().isAfter(delivered)) {
+            int confirmed = connected.send(rest);
+            for (FeedEvent event : rest.subList(0, confirmed)) {
+                delivered = delivered.after(event);
+            }
+            rest = rest.subList(confirmed, rest.size());
+            storePositionIfDue();
+            recover();
+        }
+    }
+
+    /** A position costs an fsync, so events share one. Delivered events count against the retention until then. */
+    private void storePositionIfDue() throws InterruptedException {
+        if (FEED_ACKNOWLEDGE_MS.isReachedBy(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - storedAtNs))
+                || delivered.offset() - stored.offset() > definition.retentionBytes() / 16) {
+            storePosition();
+        }
+    }
+
+    private void storePosition() throws InterruptedException {
+        if (delivered.isAfter(stored)) {
+            store.acknowledge(feed, delivered);
+            stored = delivered;
+            storedAtNs = System.nanoTime();
+        }
+    }
+
+    private void reportDrops(Outbox outbox) {
+        if (outbox.dropped() > reportedDrops) {
+            LOG.warn(
+                    "The feed {} of database {} has replaced {} undelivered events by requeryRequired: they exceeded its retention of {}"
+                            + " bytes, or the store was restored",
+                    definition.name(),
+                    database.databaseId(),
+                    outbox.dropped() - reportedDrops,
+                    definition.retentionBytes());
+            reportedDrops = outbox.dropped();
+        }
+    }
+
+    private void report(Exception failure) {
+        boolean isExpected = failure instanceof SinkException || failure instanceof IbidException;
+        String message = isExpected ? String.valueOf(failure.getMessage()) : "internal error, see the server's log";
+        Problem last = problem;
+        problem = new Problem(message, last == null ? Instant.now() : last.since());
+        if (last == null || !last.message().equals(message)) {
+            LOG.warn(
+                    "Cannot deliver the feed {} of database {}, and will retry: {}",
+                    definition.name(),
+                    database.databaseId(),
+                    message,
+                    isExpected ? null : failure);
+        }
+    }
+
+    private void backOff() throws InterruptedException {
+        Thread.sleep(backoffMs);
+        backoffMs = FEED_BACKOFF_MS.cap(2 * backoffMs);
+    }
+
+    private void recover() {
+        if (problem != null) {
+            problem = null;
+            backoffMs = FIRST_BACKOFF_MS;
+            LOG.info("The feed {} of database {} is delivered again", definition.name(), database.databaseId());
+        }
+    }
+
+    /** Stores the position, so that a clean restart repeats only what was in flight. */
+    private void finish() {
+        Thread.interrupted();
+        try (Sink closing = sink) {
+            storePosition();
+        } catch (InterruptedException | RuntimeException e) {
+            LOG.debug(
+                    "The feed {} stops without storing its position, and will repeat some events",
+                    definition.name(),
+                    e);
+        }
+    }
+
+    /** Any thread. Begins to stop; {@link #awaitStop} must follow. */
+    void stop() {
+        isStopping = true;
+        thread.interrupt();
+    }
+
+    /** Waits for a bounded time: the last position may wait for a transaction, or for a log that is unreachable. */
+    void awaitStop() {
+        try {
+            if (!thread.join(STOP_WAIT)) {
+                thread.interrupt();
+                thread.join(STOP_WAIT);
+            }
+        } catch (InterruptedException e) {
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

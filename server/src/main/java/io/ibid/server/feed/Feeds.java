@@ -1,0 +1,135 @@
+package io.ibid.server.feed;
+
+import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.http.Failure;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+
+/** The change feeds of one database: keeps one {@link Delivery} running for each definition in the store. Thread-safe. */
+public final class Feeds implements AutoCloseable {
+    private record Running(Delivery delivery, FeedMeters meters) {}
+
+    private final OpenDatabase database;
+    private final SinkTypes types;
+    private final MeterRegistry registry;
+    private final NavigableMap<String, Running> byName = new ConcurrentSkipListMap<>();
+
+    /** Held during a change of a definition, which may wait long for the write lock. */
+    private final ReentrantLock changes = new ReentrantLock();
+
+    /** Held while deliveries start and stop. It guards {@link #isClosed}. */
+    private final ReentrantLock threads = new ReentrantLock();
+
+    private boolean isClosed;
+
+    public Feeds(OpenDatabase database, SinkTypes types, MeterRegistry registry) {
+        this.database = database;
+        this.types = types;
+        this.registry = registry;
+        database.feeds().sweepInBackground();
+        reconcile();
+    }
+
+    List<Delivery> list() {
+        return byName.values().stream().map(Running::delivery).toList();
+    }
+
+    /** @throws io.ibid.server.http.Refusal 404 */
+    Delivery get(String name) {
+        Running running = byName.get(name);
+        if (running == null) {
+            throw Failure.notFound("the database " + database.databaseId() + " has no feed " + name)
+                    .refusal();
+        }
+        return running.delivery;
+    }
+
+    /** @throws io.ibid.server.http.Refusal 409 if the name is taken */
+    void create(FeedDefinition definition, boolean backfills) throws InterruptedException {
+        change(() -> {
+            if (byName.containsKey(definition.name())) {
+                throw Failure.conflict("cannot create the feed " + definition.name() + ": it exists already")
+                        .refusal();
+            }
+            database.feeds().create(definition, backfills);
+        });
+    }
+
+    /** Changes a feed's sink. The new one gets the events that the old one has not confirmed. */
+    void updateSink(String name, UnaryOperator<Value.Struct> update) throws InterruptedException {
+        change(() -> {
+            Delivery delivery = get(name);
+            FeedDefinition definition = delivery.definition();
+            database.feeds().update(delivery.feed(), definition.withSink(update.apply(definition.sink())));
+        });
+    }
+
+    void delete(String name) throws InterruptedException {
+        change(() -> database.feeds().delete(get(name).feed()));
+    }
+
+    private interface Write {
+        void run() throws InterruptedException;
+    }
+
+    private void change(Write write) throws InterruptedException {
+        changes.lockInterruptibly();
+        try {
+            write.run();
+            reconcile();
+        } finally {
+            changes.unlock();
+        }
+    }
+
+    /** Stops the deliveries whose definition is gone or replaced, and then starts the missing ones. A replaced feed stays listed meanwhile. */
+    private void reconcile() {
+        threads.lock();
+        try {
+            Map<Integer, FeedDefinition> wanted =
+                    isClosed ? Collections.emptyMap() : database.feeds().feeds().definitions();
+            List<Running> obsolete = new ArrayList<>(byName.values());
+            obsolete.removeIf(running -> running.delivery.definition().equals(wanted.get(running.delivery.feed())));
+            obsolete.forEach(running -> running.delivery.stop());
+            for (Running running : obsolete) {
+                running.meters.close();
+                running.delivery.awaitStop();
+            }
+            wanted.forEach((feed, definition) -> {
+                Running running = byName.get(definition.name());
+                if (running == null || obsolete.contains(running)) {
+                    start(feed, definition);
+                }
+            });
+            byName.values().removeAll(obsolete);
+        } finally {
+            threads.unlock();
+        }
+    }
+
+    private void start(int feed, FeedDefinition definition) {
+        Delivery delivery = new Delivery(database, feed, definition, types);
+        delivery.start();
+        byName.put(definition.name(), new Running(delivery, new FeedMeters(registry, database.databaseId(), delivery)));
+    }
+
+    @Override
+    public void close() {
+        threads.lock();
+        try {
+            isClosed = true;
+            reconcile();
+        } finally {
+            threads.unlock();
+        }
+    }
+}

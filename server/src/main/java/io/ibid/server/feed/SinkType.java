@@ -1,0 +1,26 @@
+package io.ibid.server.feed;
+
+import io.ibid.core.value.Value;
+import io.ibid.server.routing.Role;
+
+/**
+ * A kind of {@link Sink}. Webhooks are built in, and other modules provide theirs through {@link java.util.ServiceLoader}. A sink's
+ * configuration is a JSON object with this type's name in {@code type}; the store keeps it with the feed. Thread-safe.
+ */
+public interface SinkType {
+
+    String name();
+
+    /**
+     * Validates a requested configuration without contacting anything, and returns it with its defaults.
+     *
+     * @param role that of the request's key
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid} with the cause alone, which quotes no secret
+     */
+    Value.Struct configure(Fields requested, Role role);
+
+    /** What may be shown of a configuration. */
+    Value.Struct describe(Fields configuration);
+
+    Sink open(Fields configuration);
+}

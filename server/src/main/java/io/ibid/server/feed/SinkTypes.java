@@ -1,0 +1,55 @@
+package io.ibid.server.feed;
+
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The kinds of sinks that a server knows. Those of other modules are loaded at the first use. Thread-safe. */
+public final class SinkTypes {
+    private final List<SinkType> preferred;
+    private volatile @Nullable List<SinkType> all;
+
+    /** @param preferred each replaces the provided type of its name */
+    public SinkTypes(List<SinkType> preferred) {
+        this.preferred = preferred;
+    }
+
+    private List<SinkType> all() {
+        List<SinkType> known = all;
+        if (known == null) {
+            Stream<SinkType> provided = ServiceLoader.load(SinkType.class, SinkType.class.getClassLoader()).stream()
+                    .map(ServiceLoader.Provider::get);
+            known = Stream.concat(Stream.concat(preferred.stream(), Stream.of(new WebhookType())), provided)
+                    .toList();
+            all = known;
+        }
+        return known;
+    }
+
+    private @Nullable SinkType find(Value name) {
+        return all().stream()
+                .filter(type -> name.equals(Value.of(type.name())))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** @throws io.ibid.core.error.IbidException if this program lacks the configuration's type */
+    SinkType of(Value.Struct configuration) {
+        SinkType type = find(configuration.get("type"));
+        if (type == null) {
+            List<String> names = all().stream().map(SinkType::name).distinct().toList();
+            throw Fields.invalid("the sink's \"type\" must be " + String.join(" or ", names) + " on this server");
+        }
+        return type;
+    }
+
+    /** Only the type, if another program has created the feed and this one lacks that type. */
+    Value.Struct describe(Value.Struct configuration) {
+        SinkType type = find(configuration.get("type"));
+        return type == null
+                ? Value.Struct.builder().put("type", configuration.get("type")).build()
+                : type.describe(new Fields(configuration));
+    }
+}

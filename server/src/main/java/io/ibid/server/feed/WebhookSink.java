@@ -1,0 +1,105 @@
+package io.ibid.server.feed;
+
+import static io.ibid.core.threshold.FeedThreshold.FEED_WEBHOOK_TIMEOUT_MS;
+
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.server.auth.ProviderClient;
+import io.ibid.server.auth.WebhookSigner;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Posts each event in a signed request. Follows no redirects, and never quotes the URL or a response. */
+final class WebhookSink implements Sink {
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final URI url;
+    private final WebhookSigner signer;
+    private final int concurrency;
+
+    WebhookSink(URI url, WebhookSigner signer, int concurrency) {
+        this.url = url;
+        this.signer = signer;
+        this.concurrency = concurrency;
+    }
+
+    @Override
+    public int send(List<FeedEvent> events) throws SinkException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FEED_WEBHOOK_TIMEOUT_MS.startTimer());
+        List<CompletableFuture<HttpResponse<Void>>> responses = new ArrayList<>();
+        int confirmed = 0;
+        try {
+            for (FeedEvent event : independentPrefix(events)) {
+                responses.add(http.sendAsync(request(event), HttpResponse.BodyHandlers.discarding()));
+            }
+            for (; confirmed < responses.size(); confirmed++) {
+                requireSuccess(responses.get(confirmed), deadlineNs);
+            }
+        } catch (SinkException e) {
+            if (confirmed == 0) { // else the next call begins with the failed event
+                throw e;
+            }
+        } finally {
+            responses.forEach(response -> response.cancel(true));
+        }
+        return confirmed;
+    }
+
+    /** The leading events that may overtake each other: those of different documents. */
+    private List<FeedEvent> independentPrefix(List<FeedEvent> events) {
+        if (events.getFirst().isRequeryRequired()) {
+            return events.subList(0, 1);
+        }
+        Set<ByteBuffer> documents = new HashSet<>();
+        return events.stream()
+                .limit(concurrency)
+                .takeWhile(event -> !event.isRequeryRequired() && documents.add(ByteBuffer.wrap(event.key())))
+                .toList();
+    }
+
+    private HttpRequest request(FeedEvent event) {
+        return HttpRequest.newBuilder(url)
+                .header("Content-Type", "application/json")
+                .header(
+                        WebhookSigner.HEADER,
+                        signer.sign(Instant.now(), new String(event.json(), StandardCharsets.UTF_8)))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(event.json()))
+                .build();
+    }
+
+    /** The deadline covers the response's body too, which {@link HttpRequest#timeout} would not. */
+    private static void requireSuccess(CompletableFuture<HttpResponse<Void>> response, long deadlineNs)
+            throws SinkException, InterruptedException {
+        int status;
+        try {
+            status = response.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    .statusCode();
+        } catch (TimeoutException e) {
+            FEED_WEBHOOK_TIMEOUT_MS.expired();
+            throw new SinkException("the webhook did not respond within " + FEED_WEBHOOK_TIMEOUT_MS.value() + " ms");
+        } catch (ExecutionException e) {
+            throw new SinkException("the webhook " + ProviderClient.describe(e));
+        }
+        if (status / 100 != 2) {
+            throw new SinkException("the webhook responded with HTTP status " + status
+                    + (status / 100 == 3 ? ", and redirects are not followed" : ""));
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

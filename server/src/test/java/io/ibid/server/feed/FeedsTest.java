@@ -1,0 +1,370 @@
+package io.ibid.server.feed;
+
+import static io.ibid.core.threshold.FeedThreshold.FEED_ACKNOWLEDGE_MS;
+import static io.ibid.core.threshold.FeedThreshold.FEED_BACKOFF_MS;
+import static io.ibid.core.threshold.FeedThreshold.FEED_WEBHOOK_TIMEOUT_MS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.server.RealServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Feeds of a real server to webhooks on loopback. */
+@Tag("slow")
+@Timeout(120)
+class FeedsTest {
+    private static final String SECRET = "c2VjcmV0LW9mLXRoZS1mZWVk";
+
+    /** A request that a webhook has accepted. Its event has single quotes. */
+    private record Posted(String path, String signature, String body) {
+        String event() {
+            return body.replace('"', '\'');
+        }
+    }
+
+    private interface Script {
+        int status(Posted request) throws InterruptedException;
+    }
+
+    @TempDir
+    Path folder;
+
+    private final List<Posted> accepted = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile Script script = request -> 204;
+    private HttpServer webhook;
+    private RealServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.setExecutor(threads);
+        webhook.createContext("/", exchange -> {
+            try (exchange) {
+                Posted request = new Posted(
+                        exchange.getRequestURI().getPath(),
+                        exchange.getRequestHeaders().getFirst("ditto-signature"),
+                        new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                int status = script.status(request);
+                if (status == 204) {
+                    accepted.add(request);
+                }
+                exchange.sendResponseHeaders(status, -1);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        webhook.start();
+        server = new RealServer(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+        threads.shutdownNow();
+        webhook.stop(0);
+    }
+
+    private String url(String path) {
+        return "http://127.0.0.1:" + webhook.getAddress().getPort() + "/" + path;
+    }
+
+    /** Creates a feed of cars, which posts to the path of its name. */
+    private Value.Struct create(String name, String fields, String sinkFields) {
+        HttpResponse<String> response = server.call(
+                "POST",
+                "/api/v5/feeds",
+                "{'name':'" + name + "','collection':'cars'," + fields + "'sink':{" + sinkFields
+                        + "'type':'webhook','url':'" + url(name) + "'}}");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+        return (Value.Struct) Json.parse(response.body());
+    }
+
+    private Value status(String name, String field) {
+        return ((Value.Struct) Json.parse(get("/api/v5/feeds/" + name))).get(field);
+    }
+
+    private String get(String path) {
+        return server.call("GET", path, null).body();
+    }
+
+    private void execute(String statement) {
+        assertThat(server.execute(statement).statusCode()).as(statement).isEqualTo(200);
+    }
+
+    private void insert(int from, int to) {
+        execute("INSERT INTO cars DOCUMENTS "
+                + IntStream.range(from, to)
+                        .mapToObj(id -> "({'_id':" + id + ",'n':0})")
+                        .collect(Collectors.joining(",")));
+    }
+
+    private List<String> events(String name) {
+        return accepted.stream()
+                .filter(request -> request.path.equals("/" + name))
+                .map(Posted::event)
+                .distinct()
+                .toList();
+    }
+
+    /** The test's timeout bounds it. */
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(10);
+        }
+    }
+
+    private void awaitIdle(String name) throws InterruptedException {
+        await(() -> get("/api/v5/feeds/" + name).matches(".*\"lagEvents\":0,.*\"state\":\"streaming\".*"));
+    }
+
+    private static String signature(Posted request, String secret) throws Exception {
+        String time = request.signature.substring(2, request.signature.indexOf(','));
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(Base64.getDecoder().decode(secret), "HmacSHA256"));
+        return "t=" + time + ",v1="
+                + HexFormat.of().formatHex(mac.doFinal((time + "." + request.body).getBytes(UTF_8)));
+    }
+
+    @Test
+    void a_webhook_gets_signed_events_of_statements_and_of_devices() throws Exception {
+        String secret =
+                ((Value.Text) create("fast", "'condition':'kw > 50',", "").get("secret")).value();
+        execute("INSERT INTO cars DOCUMENTS ({'_id':'é','kw':60}), ({'_id':'slow','kw':1})");
+        execute("INSERT INTO dogs DOCUMENTS ({'_id':'other','kw':60})");
+        execute("UPDATE cars SET kw = 70 WHERE _id = 'é'");
+        execute("DELETE FROM cars WHERE true");
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("device"), "demo"))) {
+            device.execute(
+                            "INSERT INTO cars DOCUMENTS ({'_id':1,'kw':90})",
+                            Value.Struct.EMPTY,
+                            ExecuteOptions.STANDARD)
+                    .close();
+            device.sync().start(List.of(), server.database.sync().listening());
+            await(() -> events("fast").size() == 4);
+        }
+
+        String head = ",'type':'documentChanged','collection':'cars','change':{'method':";
+        assertThat(events("fast").subList(0, 3))
+                .containsExactly(
+                        "{'txnId':1" + head + "'upsert','oldValue':null,'newValue':{'_id':'é','kw':60}}}",
+                        "{'txnId':3" + head
+                                + "'update','oldValue':{'_id':'é','kw':60},'newValue':{'_id':'é','kw':70}}}",
+                        "{'txnId':4" + head + "'remove','value':{'_id':'é','kw':70}}}");
+        assertThat(events("fast").getLast()).endsWith(head + "'upsert','oldValue':null,'newValue':{'_id':1,'kw':90}}}");
+        for (Posted request : accepted) {
+            assertThat(request.signature).isEqualTo(signature(request, secret));
+        }
+        awaitIdle("fast");
+        assertThat(get("/metrics"))
+                .contains("ibid_server_feed_delivered_events_total{database=\"demo\",feed=\"fast\"} 4");
+        assertThat(get("/api/v5/feeds") + get("/api/v5/audit"))
+                .contains("feed.create")
+                .doesNotContain(secret, url("fast"));
+
+        assertThat(server.call("DELETE", "/api/v5/feeds/fast", null).body()).doesNotContain(secret);
+        assertThat(get("/api/v5/feeds")).isEqualTo("{\"feeds\":[]}");
+        assertThat(get("/metrics")).doesNotContain("feed=");
+    }
+
+    @Test
+    void a_hanging_sink_delays_neither_writes_nor_other_feeds_nor_the_stop() throws Exception {
+        CountDownLatch hanging = new CountDownLatch(1);
+        script = request -> {
+            if (request.path.equals("/hangs")) {
+                hanging.countDown();
+                new CountDownLatch(1).await();
+            }
+            return 204;
+        };
+        create("hangs", "", "");
+        create("works", "", "");
+        insert(0, 1);
+        hanging.await();
+        insert(1, 5);
+        awaitIdle("works");
+        assertThat(events("works")).hasSize(5);
+        assertThat(get("/metrics")).contains("ibid_server_feed_lag_events{database=\"demo\",feed=\"hangs\"} 5");
+
+        server.close();
+        script = request -> 204;
+        server = new RealServer(folder);
+        awaitIdle("hangs");
+        assertThat(events("hangs")).isEqualTo(events("works"));
+    }
+
+    @Test
+    void a_failure_is_shown_and_retried_and_a_new_sink_gets_the_pending_events() throws Exception {
+        Tuning tuning = Tuning.production().with(FEED_BACKOFF_MS, 250);
+        try (Tuning.Scope scope = tuning.install()) {
+            script = request -> request.path.equals("/f") ? 302 : 204;
+            create("f", "", "'secret':'" + SECRET + "',");
+            insert(0, 3);
+            await(() -> tuning.coverage().wasCrossed(FEED_BACKOFF_MS));
+            assertThat(get("/api/v5/feeds/f"))
+                    .contains("\"state\":\"failing\"", "HTTP status 302, and redirects", "\"lagEvents\":3");
+            assertThat(get("/metrics")).contains("ibid_server_feed_failing{database=\"demo\",feed=\"f\"} 1");
+
+            String updated = server.call("POST", "/api/v5/feeds/f/sink", "{'url':'" + url("moved") + "'}")
+                    .body();
+            awaitIdle("f");
+            assertThat(updated).contains("\"secretCount\":1").doesNotContain("\"secret\"");
+            assertThat(events("moved")).hasSize(3);
+            assertThat(accepted.getFirst().signature).isEqualTo(signature(accepted.getFirst(), SECRET));
+            assertThat(tuning.coverage().gaps(FEED_BACKOFF_MS)).isEmpty();
+            assertThat(tuning.coverage().wasCrossed(FEED_ACKNOWLEDGE_MS)).isTrue();
+        }
+    }
+
+    @Test
+    void a_webhook_that_does_not_respond_times_out() throws Exception {
+        try (Tuning.Scope scope =
+                Tuning.production().with(FEED_WEBHOOK_TIMEOUT_MS, 50).install()) {
+            script = request -> {
+                new CountDownLatch(1).await();
+                return 204;
+            };
+            create("f", "", "");
+            insert(0, 1);
+            await(() -> status("f", "error").equals(Value.of("the webhook did not respond within 50 ms")));
+        }
+    }
+
+    @Test
+    void beyond_the_retention_requery_required_replaces_the_pending_events() throws Exception {
+        script = request -> 503;
+        create("f", "'retentionBytes':2048,", "");
+        insert(0, 5);
+        insert(5, 50);
+        insert(50, 51);
+        await(() -> status("f", "state").equals(Value.of("failing")));
+        script = request -> request.event().startsWith("{'txnId':1,") ? 503 : 204;
+        awaitIdle("f");
+
+        assertThat(events("f")).hasSize(2);
+        assertThat(events("f").getFirst()).isEqualTo("{'txnId':2,'type':'requeryRequired','documents':[]}");
+        assertThat(events("f").getLast()).contains("'newValue':{'_id':50");
+        assertThat(((Value.Int) status("f", "droppedEvents")).value()).isGreaterThanOrEqualTo(5);
+    }
+
+    @Test
+    void a_backfill_larger_than_the_retention_survives_a_restart() throws Exception {
+        insert(0, 60);
+        script = request -> accepted.size() < 20 ? 204 : 503;
+        create("f", "'backfill':true,'retentionBytes':4096,", "");
+        await(() -> status("f", "state").equals(Value.of("failing")));
+        server.close();
+        script = request -> 204;
+        server = new RealServer(folder);
+        awaitIdle("f");
+
+        assertThat(events("f")).hasSize(60).allMatch(event -> event.contains("'upsert'"));
+    }
+
+    @Test
+    void concurrent_requests_keep_the_order_of_each_document_through_failures() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        CountDownLatch together = new CountDownLatch(2);
+        script = request -> {
+            together.countDown();
+            together.await();
+            return requests.incrementAndGet() % 11 == 0 ? 500 : 204;
+        };
+        create("f", "", "'concurrency':8,");
+        insert(0, 3);
+        for (int n = 1; n <= 9; n++) {
+            execute("UPDATE cars SET n = " + n);
+        }
+        awaitIdle("f");
+
+        for (int id = 0; id < 3; id++) {
+            String document = "'newValue':{'_id':" + id + ",'n':";
+            assertThat(events("f").stream()
+                            .filter(event -> event.contains(document))
+                            .map(event -> event.charAt(event.indexOf(document) + document.length()) - '0'))
+                    .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+        }
+    }
+
+    @Test
+    void each_database_has_its_own_feeds_and_takes_them_along_when_dropped() throws Exception {
+        server.call("POST", "/api/v5/databases", "{'id':'shop'}");
+        server.call("POST", "/shop/api/v5/feeds", "{'name':'f','sink':{'type':'webhook','url':'" + url("f") + "'}}");
+        insert(0, 1);
+        server.send(
+                "POST",
+                "/shop/api/v5/store/execute",
+                RealServer.KEY,
+                RealServer.body("INSERT INTO toys DOCUMENTS ({'_id':1})", "{}"));
+        await(() -> !events("f").isEmpty());
+        assertThat(events("f")).singleElement().asString().contains("'collection':'toys'");
+        assertThat(server.call("GET", "/api/v5/feeds/f", null).statusCode()).isEqualTo(404);
+
+        server.call("DELETE", "/api/v5/databases/shop", null);
+        await(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("ibid-shop-feed-f")));
+    }
+
+    @Test
+    void a_bad_request_names_its_fault_and_creates_nothing() {
+        String sink = "'sink':{'type':'webhook','url':'" + url("hidden") + "'";
+        Map.ofEntries(
+                        Map.entry("'name':'a b'," + sink + "}", "the name must have"),
+                        Map.entry("'name':'f','where':'x'," + sink + "}", "unknown field"),
+                        Map.entry("'name':'f','condition':'x'," + sink + "}", "needs a collection"),
+                        Map.entry(
+                                "'name':'f','collection':'c','condition':'x >'," + sink + "}", "condition is invalid"),
+                        Map.entry("'name':'f','collection':'system:indexes'," + sink + "}", "not a stored collection"),
+                        Map.entry("'name':'f','retentionBytes':1023," + sink + "}", "from 1024"),
+                        Map.entry("'name':'f','backfill':'yes'," + sink + "}", "true or false"),
+                        Map.entry("'name':'f'", "must be an object"),
+                        Map.entry("'name':'f','sink':{'type':'mail'}", "must be webhook"),
+                        Map.entry("'name':'f','sink':{'type':'webhook','url':'file:///hidden'}", "must start with"),
+                        Map.entry("'name':'f'," + sink + ",'secret':['hidden',' ']}", "not blank"),
+                        Map.entry("'name':'f'," + sink + ",'concurrency':65}", "from 1 to 64"))
+                .forEach((fields, fault) -> {
+                    HttpResponse<String> response = server.call("POST", "/api/v5/feeds", "{" + fields + "}");
+                    assertThat(response.statusCode()).as(fields).isEqualTo(400);
+                    assertThat(response.body())
+                            .contains("cannot create the feed: ", fault)
+                            .doesNotContain("hidden");
+                });
+        assertThat(get("/api/v5/feeds")).isEqualTo("{\"feeds\":[]}");
+
+        create("f", "'retentionBytes':1024,", "'concurrency':64,");
+        assertThat(server.call("POST", "/api/v5/feeds", "{'name':'f'," + sink + "}}")
+                        .statusCode())
+                .isEqualTo(409);
+    }
+}
