@@ -72,7 +72,7 @@ public enum Rule {
         FORBIDDEN("I10"),
         BOUNDS("I11, I12"),
         REPLICAS("I14"),
-        FAILOVER("failover of a cluster");
+        FAILOVER("C1 to C6, with --cluster");
 
         private final String invariants;
 

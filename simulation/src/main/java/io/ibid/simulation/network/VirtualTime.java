@@ -40,11 +40,16 @@ public final class VirtualTime {
     /** Lets everything happen that is planned up to this moment, and moves to it. */
     public void runUntil(long untilUs) {
         for (Event next = queue.peek(); next != null && next.atUs() <= untilUs; next = queue.peek()) {
-            queue.remove();
-            nowUs = next.atUs();
-            done++;
-            next.task().run();
+            step();
         }
-        nowUs = untilUs;
+        nowUs = Math.max(nowUs, untilUs);
+    }
+
+    /** Lets the next event happen. An event may call this to wait for later ones. */
+    public void step() {
+        Event next = queue.remove();
+        nowUs = next.atUs();
+        done++;
+        next.task().run();
     }
 }

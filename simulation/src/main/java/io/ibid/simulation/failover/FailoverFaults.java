@@ -1,0 +1,111 @@
+package io.ibid.simulation.failover;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** What goes wrong in a cluster, and a placement that reacts to it: late, and without the old leader's knowledge. */
+public final class FailoverFaults {
+    private static final long SHORT_US = 2_000_000;
+    /** Beyond the time after which a leader gives up its term. */
+    private static final long LONG_US = 14_000_000;
+
+    private final Surroundings world;
+    private final SplittableRandom random;
+    private final List<SimulatedServer> servers;
+    private SimulatedServer assigned;
+    private long endUs;
+
+    public FailoverFaults(Surroundings world, List<SimulatedServer> servers) {
+        this.world = world;
+        this.random = world.random();
+        this.servers = servers;
+        this.assigned = servers.getFirst();
+    }
+
+    /** Starts the servers, and injects faults until that time. */
+    public void start(long untilUs) {
+        endUs = untilUs;
+        world.log().setFaultRate(random.nextInt(3) == 0 ? 0 : random.nextInt(10));
+        servers.forEach(SimulatedServer::start);
+        repeat(() -> assigned.lead(), 1_000_000);
+        repeat(this::strike, 8_000_000);
+    }
+
+    private void repeat(Runnable task, long intervalUsMax) {
+        later(intervalUsMax, () -> {
+            task.run();
+            repeat(task, intervalUsMax);
+        });
+    }
+
+    private void later(long delayUsMax, Runnable task) {
+        world.time().after(random.nextLong(delayUsMax), () -> {
+            if (world.time().nowUs() < endUs) {
+                task.run();
+            }
+        });
+    }
+
+    /** One fault, mostly at the leader. */
+    public void strike() {
+        if (world.time().nowUs() >= endUs) {
+            return;
+        }
+        SimulatedServer victim = random.nextInt(3) == 0 ? anyServer() : assigned;
+        long us = random.nextLong(random.nextInt(5) == 0 ? LONG_US : SHORT_US);
+        switch (random.nextInt(12)) {
+            case 0 -> crash(victim, "crash", () -> victim.kill(false));
+            case 1 -> crash(victim, "power cut", () -> victim.kill(true));
+            case 2 -> crash(victim, "lost disk", victim::loseDisk);
+            case 3, 4 -> disturb(victim, "pause", () -> victim.pauseFor(us));
+            case 5, 6 -> disturb(victim, "deaf", () -> victim.deafenFor(us));
+            case 7 -> disturb(victim, "mute", () -> victim.muteFor(us));
+            case 8 -> inject("log", "outage", () -> world.log().goDownFor(us));
+            case 9 -> inject(victim.name(), "checkpoint", () -> world.log().checkpoint(victim.disk()));
+            case 10 -> inject("log", "forgery", () -> world.log().add(null));
+            default -> reassign();
+        }
+    }
+
+    private void crash(SimulatedServer victim, String fault, Runnable effect) {
+        disturb(victim, fault, effect);
+        later(SHORT_US, victim::start);
+    }
+
+    private void disturb(SimulatedServer victim, String fault, Runnable effect) {
+        inject(victim.name(), fault, effect);
+        if (victim.equals(assigned) && random.nextInt(3) > 0) {
+            later(SHORT_US / 4, this::reassign);
+        }
+    }
+
+    private void inject(String who, String fault, Runnable effect) {
+        world.events().add(who, fault, "");
+        effect.run();
+    }
+
+    private void reassign() {
+        SimulatedServer previous = assigned;
+        assigned = anyServer();
+        inject(assigned.name(), "assign", assigned::lead);
+        if (!previous.equals(assigned)) {
+            later(random.nextBoolean() ? 1_000 : LONG_US, () -> {
+                if (!previous.equals(assigned)) {
+                    previous.resign();
+                }
+            });
+        }
+    }
+
+    private SimulatedServer anyServer() {
+        return servers.get(random.nextInt(servers.size()));
+    }
+
+    /** Starts the servers that are down, and returns the one that is to lead. Pauses and outages run out by themselves. */
+    public SimulatedServer end() {
+        world.log().setFaultRate(0);
+        servers.forEach(SimulatedServer::start);
+        servers.stream().filter(server -> !server.equals(assigned)).forEach(SimulatedServer::resign);
+        return assigned;
+    }
+}

@@ -1,0 +1,228 @@
+package io.ibid.simulation.failover;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.replication.Replication;
+import io.ibid.core.replication.Term;
+import io.ibid.core.storage.Batch;
+import io.ibid.simulation.machine.PowerCutStorage;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One server: a disk, and a process that drives {@link Replication} as the threads of a real replica do. */
+public final class SimulatedServer {
+    private static final long TICK_US = 100_000;
+    private static final long FETCH_US = 2_000;
+    private static final int FETCH_RECORDS_MAX = 20;
+
+    private final Surroundings world;
+    private final String name;
+    private PowerCutStorage disk;
+    private @Nullable Life life;
+    private long deafUntilUs;
+    private long muteUntilUs;
+    private @Nullable IbidException refusal;
+
+    public SimulatedServer(Surroundings world, String name) {
+        this.world = world;
+        this.name = name;
+        this.disk = new PowerCutStorage(world.random().nextLong());
+        world.log().onAppend(() -> {
+            if (life != null) {
+                life.fetchSoon();
+            }
+        });
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public PowerCutStorage disk() {
+        return disk;
+    }
+
+    /** Why the server has stopped following the log, if it has. */
+    public @Nullable IbidException refusal() {
+        return refusal;
+    }
+
+    public boolean isAtEndOfLog() {
+        return SimulatedLog.offsetOf(disk) == world.log().end();
+    }
+
+    public void start() {
+        if (life == null) {
+            refusal = null;
+            life = new Life();
+            life.tick();
+        }
+    }
+
+    public void kill(boolean isPowerCut) {
+        if (life != null) {
+            life.process.kill();
+            life = null;
+            disk = isPowerCut ? disk.cutPower() : disk.reopen();
+        }
+    }
+
+    public void loseDisk() {
+        kill(true);
+        disk = new PowerCutStorage(world.random().nextLong());
+    }
+
+    public void pauseFor(long us) {
+        if (life != null) {
+            life.process.pauseFor(us);
+        }
+    }
+
+    /** The server's records reach the log, but it does not learn of that: its acknowledgements are lost. */
+    public void deafenFor(long us) {
+        deafUntilUs = world.time().nowUs() + us;
+    }
+
+    /** The server's records are lost. */
+    public void muteFor(long us) {
+        muteUntilUs = world.time().nowUs() + us;
+    }
+
+    public void lead() {
+        if (life != null) {
+            life.protocol.lead();
+        }
+    }
+
+    public void resign() {
+        if (life != null) {
+            life.protocol.resign();
+        }
+    }
+
+    /** The open database, if the server runs and believes that it leads. */
+    @Nullable
+    SimulatedLeader leader() {
+        SimulatedLeader leader = life == null || !life.process.isRunning() ? null : life.leader;
+        return leader != null && leader.isOpen() ? leader : null;
+    }
+
+    private final class Life {
+        private final ServerProcess process = new ServerProcess(world.time(), world.random());
+        private final Replication protocol = new Replication(name, this::append, process, process, world.ablation());
+        private @Nullable SimulatedLeader leader;
+        private long nextOffset;
+        private boolean isFetching;
+
+        private void append(byte[] record) {
+            if (process.isUp() && world.time().nowUs() >= muteUntilUs) {
+                world.log().append(record, process::isUp);
+            }
+        }
+
+        private void tick() {
+            process.after(TICK_US, this::tick);
+            protocol.tick();
+            fetchSoon();
+            followTerm();
+            if (world.random().nextInt(10) == 0) {
+                disk.sync();
+            }
+        }
+
+        private void fetchSoon() {
+            boolean hasNews = protocol.position() == null || nextOffset != world.log().end();
+            if (hasNews && !isFetching && refusal == null) {
+                isFetching = true;
+                process.after(process.below(FETCH_US), this::fetch);
+            }
+        }
+
+        private void fetch() {
+            SimulatedLog log = world.log();
+            isFetching = false;
+            if (!log.isUp() || world.time().nowUs() < deafUntilUs) {
+                return;
+            }
+            try {
+                if (protocol.position() == null) {
+                    attach(log);
+                } else if (nextOffset < log.start()) {
+                    protocol.detach("the log was trimmed");
+                } else {
+                    read(log);
+                }
+            } catch (IbidException e) {
+                world.events().add(name, "refusal", String.valueOf(e.getMessage()));
+                refusal = e;
+                protocol.detach("the replica has stopped");
+            }
+        }
+
+        private void attach(SimulatedLog log) {
+            if (protocol.term() != null) {
+                return;
+            }
+            if (SimulatedLog.offsetOf(disk) < log.start()) {
+                disk = Objects.requireNonNull(log.copyOfCheckpoint());
+                world.events().add(name, "restore", SimulatedLog.offsetOf(disk));
+            }
+            nextOffset = protocol.attach(disk, log.start(), log.end());
+        }
+
+        /** Writers learn of a confirmation before the store has the batch, so the two are separate events. */
+        private void read(SimulatedLog log) {
+            protocol.logReaches(log.end());
+            long until = Math.min(log.end(), nextOffset + 1 + process.below(FETCH_RECORDS_MAX));
+            for (; nextOffset < until; nextOffset++) {
+                protocol.read(nextOffset, log.get(nextOffset));
+            }
+            Batch writes = protocol.takeWrites();
+            if (leader != null) {
+                leader.wakeWaiters();
+            }
+            isFetching = true;
+            process.after(process.below(FETCH_US), () -> {
+                disk.write(writes);
+                process.after(process.below(FETCH_US / 10), this::applied);
+            });
+        }
+
+        private void applied() {
+            protocol.applied();
+            isFetching = false;
+            fetchSoon();
+            followTerm();
+        }
+
+        private void followTerm() {
+            Term term = protocol.term();
+            if (term == null) {
+                return;
+            }
+            if (leader == null) {
+                open(term);
+                return;
+            }
+            leader.wakeWaiters();
+            // A real database takes a while to close, and gets requests meanwhile.
+            boolean mustClose = term.endReason() != null || !protocol.isCandidate();
+            if (mustClose && process.below(4) == 0 && leader.tryClose()) {
+                leader = null;
+                protocol.stepDown();
+                world.events().add(name, "step down", String.valueOf(term.endReason()));
+            }
+        }
+
+        private void open(Term term) {
+            world.events().add(name, "lead", "term " + term.number());
+            leader = new SimulatedLeader(world, process, term);
+            try {
+                leader.open();
+            } catch (IbidException e) {
+                if (process.isUp() && term.endReason() == null) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.ibid.simulation.failover;
+
+import io.ibid.core.error.Ablation;
+import io.ibid.simulation.network.SimulatedNetwork;
+import io.ibid.simulation.network.VirtualTime;
+import java.util.SplittableRandom;
+
+/**
+ * What the servers of one run share.
+ *
+ * @param batchBytes the size from which a change is written in parts
+ */
+public record Surroundings(
+        VirtualTime time,
+        SplittableRandom random,
+        SimulatedLog log,
+        SimulatedNetwork network,
+        Ablation ablation,
+        long batchBytes,
+        Events events) {
+
+    /** Where devices reach whichever server began to lead last. */
+    public static final String ADDRESS = "cluster";
+
+    /** Receives the trace of a run. */
+    @FunctionalInterface
+    public interface Events {
+        void add(String who, String what, Object with);
+    }
+}

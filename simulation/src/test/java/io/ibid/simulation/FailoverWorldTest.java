@@ -1,0 +1,68 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.ReplicationThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+@Tag("slow")
+class FailoverWorldTest {
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+
+    @BeforeAll
+    static void be_quiet() {
+        ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
+    }
+
+    private FailoverWorld.Report run(long seed, Ablation ablation) {
+        return FailoverWorld.run(seed, ablation, coverage, line -> {});
+    }
+
+    private Set<String> eventsOfIntactRuns(long firstSeed, long lastSeed) {
+        Set<String> events = new TreeSet<>();
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            FailoverWorld.Report report = run(seed, Ablation.NONE);
+            if (report.violation() != null) {
+                throw new AssertionError(String.join("\n", report.trace()) + "\n" + report, report.violation());
+            }
+            report.events().keySet().stream().filter(event -> report.count(event) > 0).forEach(events::add);
+        }
+        return events;
+    }
+
+    @Test
+    void the_invariants_hold_under_every_fault_and_on_both_sides_of_every_threshold() {
+        assertThat(eventsOfIntactRuns(1, 30))
+                .contains("two leaders", "deaf", "torn", "power cut", "lost disk", "restore", "truncate", "refusal")
+                .contains("cluster/outcome-unknown", "cluster/unavailable");
+        assertThat(coverage.gaps(ReplicationThreshold.values())).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void the_invariants_hold_for_many_seeds() {
+        assertThat(eventsOfIntactRuns(31, 1_000)).contains("torn");
+    }
+
+    @Test
+    void a_leader_without_fencing_is_caught() {
+        Ablation unfenced = Rule.NOFENCE.ablation();
+        assertThat(LongStream.rangeClosed(1, 10).mapToObj(seed -> run(seed, unfenced).violation()))
+                .anyMatch(violation -> violation != null && violation.invariant().equals("C1"));
+    }
+
+    @Test
+    void a_seed_repeats_its_run() {
+        assertThat(run(3, Ablation.NONE).hash()).isEqualTo(run(3, Ablation.NONE).hash());
+    }
+}
