@@ -2,7 +2,9 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.simulation.Climate;
+import io.ibid.simulation.FailoverWorld;
 import io.ibid.simulation.Rule;
 import io.ibid.simulation.Shrinking;
 import io.ibid.simulation.World;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --seed 42 --peers 5 --trace",
             "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
             "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it disables a rule",
+            "  ./ibid simulate --seeds 1..100 --cluster           servers that fail over on a simulated log",
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 final class SimulateCommand implements Callable<Integer> {
@@ -81,6 +84,11 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Option(names = "--storm", description = "Use few peers, and inject faults while messages are in flight.")
     private boolean isStormy;
+
+    @Option(
+            names = "--cluster",
+            description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
+    private boolean isCluster;
 
     @Option(
             names = "--thresholds",
@@ -129,6 +137,9 @@ final class SimulateCommand implements Callable<Integer> {
         }
         // Started here: when several worlds start it at once, SLF4J prints a warning.
         LoggerFactory.getILoggerFactory();
+        if (isCluster || ablation.has(Ablation.Switch.NOFENCE)) {
+            return failovers(range, ablation);
+        }
         if (isLong) {
             return lasting(range);
         }
@@ -224,6 +235,33 @@ final class SimulateCommand implements Callable<Integer> {
         out.println(report);
         if (report.violation() != null) {
             throw broken(report.violation(), range[0], peers, " --long");
+        }
+        return 0;
+    }
+
+    /** All seeds of a range as runs of a cluster, up to the first that violates an invariant. */
+    private int failovers(long[] range, Ablation ablation) {
+        if (peers != 0 || isStormy || thresholds != null || isLong || shrunk) {
+            throw CommandFailure.usage("--cluster can only be combined with --seed, --seeds, --trace and --break");
+        }
+        if (broken != null && !ablation.has(Ablation.Switch.NOFENCE)) {
+            throw CommandFailure.usage("--break " + broken + " is not a rule of --cluster; its only rule is nofence");
+        }
+        if (traced && seed == null) {
+            throw CommandFailure.usage("--trace needs --seed");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        for (long next = range[0]; next <= range[1]; next++) {
+            FailoverWorld.Report report =
+                    FailoverWorld.run(next, ablation, new ThresholdCoverage(), traced ? out::println : line -> {});
+            if (report.violation() != null && !traced) {
+                report.trace().forEach(out::println);
+            }
+            out.println(report);
+            out.flush();
+            if (report.violation() != null) {
+                throw broken(report.violation(), next, 0, " --cluster");
+            }
         }
         return 0;
     }
