@@ -52,6 +52,15 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
+    void a_cluster_passes_with_fencing_and_fails_without() {
+        assertThat(run("simulate", "--seed", "2", "--cluster")).isZero();
+        assertThat(out.toString()).containsPattern("^seed 2: \\d+ terms, .*: no violations");
+        assertThat(run("simulate", "--break", "nofence")).isEqualTo(1);
+        assertThat(err.toString()).contains("--break nofence --cluster");
+    }
+
+    @Test
     void the_rules_are_listed() {
         assertThat(run("simulate", "--break", "list")).isZero();
         assertThat(out.toString())

@@ -47,7 +47,11 @@ public final class FailoverWorld {
      * @param hash of the whole trace
      */
     public record Report(
-            long seed, SortedMap<String, Integer> events, @Nullable Violation violation, List<String> trace, long hash) {
+            long seed,
+            SortedMap<String, Integer> events,
+            @Nullable Violation violation,
+            List<String> trace,
+            long hash) {
 
         public int count(String event) {
             return events.getOrDefault(event, 0);
@@ -84,7 +88,8 @@ public final class FailoverWorld {
         this.clients = new Clients(world, servers);
         this.faults = new FailoverFaults(world, servers);
         Machine machine = Machine.quick(8 << 20, 1 << 20, 256 << 20);
-        this.device = new SimulatedPeer(time, network, machine, ablation, random.split(), 0, false, SimulatedPeer.DATABASE)
+        this.device = new SimulatedPeer(
+                        time, network, machine, ablation, random.split(), 0, false, SimulatedPeer.DATABASE)
                 .start(List.of(Surroundings.ADDRESS), Clients.queries())
                 .database();
     }
@@ -208,7 +213,8 @@ public final class FailoverWorld {
         try (Snapshot store = server.disk().snapshot();
                 Cursor cursor = store.scan(new byte[0], null, false)) {
             while (cursor.next()) {
-                entries.add(HexFormat.of().formatHex(cursor.key()) + "=" + HexFormat.of().formatHex(cursor.value()));
+                entries.add(HexFormat.of().formatHex(cursor.key()) + "="
+                        + HexFormat.of().formatHex(cursor.value()));
             }
         }
         return entries;

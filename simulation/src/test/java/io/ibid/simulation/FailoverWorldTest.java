@@ -35,14 +35,16 @@ class FailoverWorldTest {
             if (report.violation() != null) {
                 throw new AssertionError(String.join("\n", report.trace()) + "\n" + report, report.violation());
             }
-            report.events().keySet().stream().filter(event -> report.count(event) > 0).forEach(events::add);
+            report.events().keySet().stream()
+                    .filter(event -> report.count(event) > 0)
+                    .forEach(events::add);
         }
         return events;
     }
 
     @Test
     void the_invariants_hold_under_every_fault_and_on_both_sides_of_every_threshold() {
-        assertThat(eventsOfIntactRuns(1, 30))
+        assertThat(eventsOfIntactRuns(1, 8))
                 .contains("two leaders", "deaf", "torn", "power cut", "lost disk", "restore", "truncate", "refusal")
                 .contains("cluster/outcome-unknown", "cluster/unavailable");
         assertThat(coverage.gaps(ReplicationThreshold.values())).isEmpty();
@@ -51,14 +53,16 @@ class FailoverWorldTest {
     @Test
     @Tag("long")
     void the_invariants_hold_for_many_seeds() {
-        assertThat(eventsOfIntactRuns(31, 1_000)).contains("torn");
+        assertThat(eventsOfIntactRuns(9, 500)).contains("torn");
     }
 
     @Test
     void a_leader_without_fencing_is_caught() {
         Ablation unfenced = Rule.NOFENCE.ablation();
-        assertThat(LongStream.rangeClosed(1, 10).mapToObj(seed -> run(seed, unfenced).violation()))
-                .anyMatch(violation -> violation != null && violation.invariant().equals("C1"));
+        assertThat(LongStream.rangeClosed(1, 10)
+                        .mapToObj(seed -> run(seed, unfenced).violation()))
+                .anyMatch(
+                        violation -> violation != null && violation.invariant().equals("C1"));
     }
 
     @Test

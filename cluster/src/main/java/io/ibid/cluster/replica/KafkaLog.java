@@ -129,14 +129,12 @@ public final class KafkaLog implements ReplicationLog {
 
     @Override
     public Bounds bounds() {
-        while (true) {
-            try {
-                return read(kafka -> new Bounds(
-                        offset(kafka.beginningOffsets(List.of(partition), BOUNDS_TIMEOUT)),
-                        offset(kafka.endOffsets(List.of(partition), BOUNDS_TIMEOUT))));
-            } catch (WakeupException meantForPoll) {
-                LOG.trace("Asking for the bounds of {} again", name());
-            }
+        try {
+            return read(kafka -> new Bounds(
+                    offset(kafka.beginningOffsets(List.of(partition), BOUNDS_TIMEOUT)),
+                    offset(kafka.endOffsets(List.of(partition), BOUNDS_TIMEOUT))));
+        } catch (WakeupException woken) {
+            throw new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "reading " + name() + " was interrupted", woken);
         }
     }
 

@@ -103,7 +103,6 @@ final class LogFollower {
         CompletableFuture<Long> end = new CompletableFuture<>();
         endRequests.removeIf(CompletableFuture::isDone);
         endRequests.add(end);
-        log.wake();
         return end;
     }
 
@@ -157,7 +156,6 @@ final class LogFollower {
         while (!isStopped) {
             try {
                 step.run();
-                report(null);
                 return;
             } catch (IbidException e) {
                 if (e.code() != ErrorCode.CLUSTER_UNAVAILABLE) {
@@ -199,6 +197,7 @@ final class LogFollower {
         log.seek(monitor.get(() -> protocol.attach(store.storage(), start, end)));
         appliedOffset = offset;
         initialEnd = end;
+        report(null);
     }
 
     /** @param isOptional whether the log alone would do, only slower */
@@ -237,7 +236,7 @@ final class LogFollower {
     }
 
     private void readOnce() {
-        answerEndRequests();
+        askForEndIfNeeded();
         List<ReplicationLog.Entry> entries = log.poll(POLL);
         if (!entries.isEmpty()) {
             apply(entries);
@@ -267,6 +266,7 @@ final class LogFollower {
         }
         monitor.run(protocol::applied);
         appliedOffset = entries.getLast().offset() + 1;
+        report(null);
         reportForgery(entries);
     }
 
@@ -282,12 +282,22 @@ final class LogFollower {
         }
     }
 
-    private void answerEndRequests() {
+    private void askForEndIfNeeded() {
         endRequests.removeIf(CompletableFuture::isDone);
-        if (!endRequests.isEmpty()) {
-            List<CompletableFuture<Long>> asked = List.copyOf(endRequests);
+        List<CompletableFuture<Long>> asked = List.copyOf(endRequests);
+        if (asked.isEmpty() && !monitor.get(protocol::isIdle)) {
+            return;
+        }
+        try {
             long end = log.bounds().end();
-            monitor.update(() -> asked.forEach(request -> request.complete(end)));
+            report(null);
+            monitor.update(() -> {
+                protocol.logReaches(end);
+                asked.forEach(request -> request.complete(end));
+            });
+        } catch (IbidException unreachable) {
+            report(unreachable.getMessage());
+            monitor.run(protocol::logIsUnreachable);
         }
     }
 

@@ -51,7 +51,7 @@ public interface ReplicationLog extends AutoCloseable {
      */
     List<Entry> poll(Duration timeout);
 
-    /** Makes the current or next {@link #poll} return early. */
+    /** Makes the current or next {@link #poll} return early, or {@link #bounds} fail. */
     void wake();
 
     @Override

@@ -1,7 +1,9 @@
 package io.ibid.cluster.replica;
 
+import static io.ibid.cluster.replica.ReplicaStatus.State.CLAIMING;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FAILED;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FOLLOWING;
+import static io.ibid.cluster.replica.ReplicaStatus.State.LEADING;
 import static io.ibid.cluster.replica.TestReplica.PATIENCE;
 import static io.ibid.cluster.replica.TestReplica.count;
 import static io.ibid.cluster.replica.TestReplica.insert;
@@ -10,6 +12,7 @@ import static io.ibid.core.error.ErrorCode.CLUSTER_OUTCOME_UNKNOWN;
 import static io.ibid.core.error.ErrorCode.CLUSTER_UNAVAILABLE;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_FRAGMENT_BYTES;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_IDLE_MS;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_STALL_MS;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
@@ -30,6 +33,7 @@ import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -118,6 +122,32 @@ class ReplicaTest {
             client.appends = true;
             write.join();
             assertThat(count(database)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void an_idle_leader_that_is_cut_off_steps_down_and_claims_again_when_the_log_returns() {
+        MemoryLog.Client client = log.client();
+        try (TestReplica a = new TestReplica(data, "a", client)) {
+            OpenDatabase first = a.lead();
+            insert(first, "kept");
+            client.reads = false;
+            client.appends = false;
+            try (Tuning.Scope scope = Tuning.production()
+                    .with(LOG_IDLE_MS, 10)
+                    .with(LOG_TIMEOUT_MS, 10)
+                    .install()) {
+                a.await(first::isClosed);
+            }
+            assertCode(first::checkAvailable, CLUSTER_UNAVAILABLE);
+            assertThat(a.await(CLAIMING).leader()).isNull();
+            assertThatThrownBy(() -> a.replica.confirmedSnapshot(Duration.ofMillis(1)))
+                    .hasMessageContaining("cut off");
+
+            client.reads = true;
+            client.appends = true;
+            a.await(LEADING);
+            assertThat(count(a.lead())).isOne();
         }
     }
 

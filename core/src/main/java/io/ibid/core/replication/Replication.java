@@ -1,6 +1,7 @@
 package io.ibid.core.replication;
 
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_CLAIM_LAG_RECORDS;
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_IDLE_MS;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_RESEND_MS;
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
 
@@ -53,6 +54,7 @@ public final class Replication {
     private Phase phase = Phase.FOLLOWING;
     private boolean isCandidate;
     private long logEnd;
+    private long contactAtMs;
     /** The id of this replica's latest CLAIM, until it has sent the CLAIM that resigns it; else 0. */
     private long unresigned;
 
@@ -92,6 +94,7 @@ public final class Replication {
         attachment = new Attachment(store, new Replay(position));
         phase = Phase.FOLLOWING;
         logEnd = end;
+        contactAtMs = clock.monotonicMs();
         return Math.max(start, position.offset() - 1);
     }
 
@@ -119,6 +122,21 @@ public final class Replication {
     /** The log holds at least the offsets before this one. */
     public void logReaches(long end) {
         logEnd = Math.max(logEnd, end);
+        contactAtMs = clock.monotonicMs();
+    }
+
+    /** Whether to ask the log for its end, and to report the result to {@link #logReaches} or {@link #logIsUnreachable}. */
+    public boolean isIdle() {
+        return LOG_IDLE_MS.isReachedBy(clock.monotonicMs() - contactAtMs);
+    }
+
+    /** Makes a leader send a barrier, and so give up its term in time. An idle one would keep its devices from their new leader. */
+    public void logIsUnreachable() {
+        contactAtMs = clock.monotonicMs();
+        Term term = liveTerm();
+        if (term != null) {
+            term.proposals().request(term.mark());
+        }
     }
 
     /**

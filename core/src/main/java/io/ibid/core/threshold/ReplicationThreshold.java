@@ -12,6 +12,8 @@ public enum ReplicationThreshold implements Threshold {
     LOG_LINGER_MS(Range.tunable(100, 1, 20)),
     /** Time without progress after which unconfirmed records are sent again. */
     LOG_RESEND_MS(Range.tunable(2_000, 200, 1_000)),
+    /** Time without a record after which a replica asks whether the log is still there. */
+    LOG_IDLE_MS(Range.tunable(2_000, 100, 1_000)),
     /** Time without progress after which a leader rejects new writes. */
     LOG_STALL_MS(Range.limit(3_000)),
     /** Time without progress after which a leader gives up its term. */

@@ -3,28 +3,28 @@ package io.ibid.simulation.failover;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.replication.Term;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.store.record.StoreId;
-import io.ibid.simulation.oracle.Violation;
-import io.ibid.core.query.data.Modification;
-import io.ibid.core.query.data.Target;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import java.util.stream.IntStream;
+import io.ibid.simulation.oracle.Violation;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +91,10 @@ public final class Clients {
             long commit = state.commitId();
             leader.when(() -> term.passesBarrier(mark), failure -> {
                 if (failure == null) {
-                    require(commit >= expected, "C3", server + " read commit " + commit + " after " + expected + " was seen");
+                    require(
+                            commit >= expected,
+                            "C3",
+                            server + " read commit " + commit + " after " + expected + " was seen");
                     newestSeen = Math.max(newestSeen, commit);
                 }
             });
@@ -125,7 +128,10 @@ public final class Clients {
     private void onOutcome(String server, Database database, int number, Decided decided) {
         if (decided instanceof Decided.Committed(Commit commit)) {
             world.events().add(server, "commit", commit.id() + " w" + number);
-            require(acknowledgedCommits.add(commit.id()), "C1", "two writes were acknowledged as commit " + commit.id());
+            require(
+                    acknowledgedCommits.add(commit.id()),
+                    "C1",
+                    "two writes were acknowledged as commit " + commit.id());
             acknowledged.add(number);
             newestSeen = Math.max(newestSeen, commit.id());
             storeId = Objects.requireNonNullElse(storeId, database.store().storeId());
@@ -163,7 +169,8 @@ public final class Clients {
         database.writer()
                 .submitShared(
                         head -> {
-                            Transaction transaction = head.transaction(database.settings().writing());
+                            Transaction transaction =
+                                    head.transaction(database.settings().writing());
                             statements.accept(transaction);
                             return transaction.seal();
                         },
@@ -211,7 +218,9 @@ public final class Clients {
                 require(!exists || !rejected.contains(number), "C2", who + " has the rejected w" + number);
             }
             Record counter = state.record(new DocumentKey(TOTALS, id("counter")));
-            Value counted = counter == null ? Value.of(0) : ((Value.Struct) counter.view().toValue()).get("n");
+            Value counted = counter == null
+                    ? Value.of(0)
+                    : ((Value.Struct) counter.view().toValue()).get("n");
             long stored = count(database, WRITES);
             require(counted.equals(Value.of(stored)), "C2", who + " counts " + counted + " of " + stored + " writes");
         }

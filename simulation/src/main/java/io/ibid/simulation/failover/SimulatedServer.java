@@ -121,6 +121,9 @@ public final class SimulatedServer {
 
         private void tick() {
             process.after(TICK_US, this::tick);
+            if (protocol.isIdle()) {
+                askForEnd();
+            }
             protocol.tick();
             fetchSoon();
             followTerm();
@@ -129,8 +132,21 @@ public final class SimulatedServer {
             }
         }
 
+        private boolean hearsLog() {
+            return world.log().isUp() && world.time().nowUs() >= deafUntilUs;
+        }
+
+        private void askForEnd() {
+            if (hearsLog()) {
+                protocol.logReaches(world.log().end());
+            } else {
+                protocol.logIsUnreachable();
+            }
+        }
+
         private void fetchSoon() {
-            boolean hasNews = protocol.position() == null || nextOffset != world.log().end();
+            boolean hasNews =
+                    protocol.position() == null || nextOffset != world.log().end();
             if (hasNews && !isFetching && refusal == null) {
                 isFetching = true;
                 process.after(process.below(FETCH_US), this::fetch);
@@ -140,7 +156,7 @@ public final class SimulatedServer {
         private void fetch() {
             SimulatedLog log = world.log();
             isFetching = false;
-            if (!log.isUp() || world.time().nowUs() < deafUntilUs) {
+            if (!hearsLog()) {
                 return;
             }
             try {

@@ -1,0 +1,172 @@
+package io.ibid.core.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReplicationTest {
+    private static final byte[] KEY = {'x'};
+
+    private final List<byte[]> log = new ArrayList<>();
+    private final Server a = new Server("a");
+    private final Server b = new Server("b");
+    private long nowMs;
+    private long claims;
+
+    @Test
+    void a_group_commit_is_one_record_and_reaches_the_store_only_when_it_is_read_back() {
+        Term term = a.lead();
+        term.write(put(1));
+        term.write(put(2));
+        long ticket = term.flush();
+        assertThat(log).hasSize(2);
+        assertThat(term.isDurable(ticket)).isFalse();
+        assertThat(value(term.snapshot())).containsExactly(2);
+        assertThat(value(a.store.snapshot())).isNull();
+
+        a.read();
+        assertThat(term.isDurable(ticket)).isTrue();
+        assertThat(value(a.store.snapshot())).containsExactly(2);
+    }
+
+    @Test
+    void a_batch_that_nobody_waits_for_is_sent_after_a_while() {
+        a.lead().write(put(1));
+        nowMs += 100;
+        a.protocol.tick();
+        b.read();
+        assertThat(value(b.store.snapshot())).containsExactly(1);
+    }
+
+    @Test
+    void a_barrier_needs_a_record_that_was_sent_after_its_mark_and_waiters_share_it() {
+        Term term = a.lead();
+        term.write(put(1));
+        term.flush();
+        long mark = term.mark();
+        assertThat(term.passesBarrier(mark)).isFalse();
+        a.read();
+        assertThat(term.passesBarrier(mark)).isFalse();
+        a.read();
+        assertThat(term.passesBarrier(mark)).isTrue();
+        assertThat(log).hasSize(3);
+    }
+
+    @Test
+    void a_deposed_leader_keeps_what_was_confirmed_before_the_claim_and_never_sees_its_successors_batches() {
+        Term stale = a.lead();
+        long mark = stale.mark();
+        stale.write(put(1));
+        long before = stale.flush();
+        Term next = b.lead();
+        stale.write(put(2));
+        long behind = stale.flush();
+        Batch other = new Batch();
+        other.put(new byte[] {'y'}, new byte[0]);
+        next.write(other);
+        next.flush();
+
+        a.read();
+        assertThat(stale.isDurable(before)).isTrue();
+        assertThat(stale.passesBarrier(mark)).isTrue();
+        assertCode(() -> stale.isDurable(behind), ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
+        assertCode(() -> stale.passesBarrier(stale.mark()), ErrorCode.CLUSTER_UNAVAILABLE);
+        assertCode(() -> stale.write(put(3)), ErrorCode.CLUSTER_UNAVAILABLE);
+        try (Snapshot frozen = stale.snapshot()) {
+            assertThat(frozen.get(new byte[] {'y'})).isNull();
+        }
+        assertThat(value(a.store.snapshot())).containsExactly(1);
+        a.protocol.stepDown();
+        a.store.close(); // fails if a snapshot is left open
+    }
+
+    @Test
+    void a_claim_that_arrives_after_the_claimant_has_resigned_is_withdrawn() {
+        a.protocol.lead();
+        a.protocol.tick();
+        a.protocol.resign();
+        a.read();
+        a.protocol.tick();
+        b.read();
+        assertThat(a.protocol.term()).isNull();
+        assertThat(b.protocol.position().term()).isOne();
+        assertThat(b.protocol.leader()).isNull();
+    }
+
+    private static void assertCode(Runnable call, ErrorCode code) {
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    private static Batch put(int value) {
+        Batch batch = new Batch();
+        batch.put(KEY, new byte[] {(byte) value});
+        return batch;
+    }
+
+    private static byte[] value(Snapshot snapshot) {
+        try (snapshot) {
+            return snapshot.get(KEY);
+        }
+    }
+
+    private final class Server implements Clock, Randomness {
+        final MemoryStorage store = new MemoryStorage();
+        final Replication protocol;
+        private int offset;
+
+        Server(String address) {
+            protocol = new Replication(address, log::add, this, this, Ablation.NONE);
+            protocol.attach(store, 0, 0);
+        }
+
+        Term lead() {
+            read();
+            protocol.lead();
+            protocol.tick();
+            read();
+            return protocol.term();
+        }
+
+        /** Reads what the log holds now. */
+        void read() {
+            for (int end = log.size(); offset < end; offset++) {
+                protocol.read(offset, log.get(offset));
+            }
+            store.write(protocol.takeWrites());
+            protocol.applied();
+        }
+
+        @Override
+        public long wallMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long monotonicMs() {
+            return nowMs;
+        }
+
+        @Override
+        public void fill(byte[] bytes) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long below(long bound) {
+            return claims++;
+        }
+    }
+}
