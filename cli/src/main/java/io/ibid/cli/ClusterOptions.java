@@ -11,15 +11,11 @@ import io.ibid.cluster.node.NodeOptions;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.ServerOptions;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -105,14 +101,8 @@ final class ClusterOptions {
             return plain;
         }
         try {
-            Properties file = new Properties();
-            file.load(new ByteArrayInputStream(read(configFile)));
-            Map<String, String> settings = new TreeMap<>();
-            file.stringPropertyNames().forEach(name -> settings.put(name, file.getProperty(name)));
-            return KafkaSettings.of(list, settings);
-        } catch (IOException e) {
-            throw CommandFailure.usage("--kafka-config " + configFile + " cannot be read: " + FileErrors.reason(e));
-        } catch (IbidException | IllegalArgumentException e) {
+            return KafkaSettings.of(list, KafkaConfigFile.read(configFile));
+        } catch (IbidException e) {
             throw CommandFailure.usage("--kafka-config " + configFile + ": " + e.getMessage());
         }
     }

@@ -19,6 +19,8 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -61,10 +63,12 @@ public final class ClusterTls implements CertificateSource {
 
     @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates
     private static X509Certificate selfSigned(ECPrivateKey key)
-            throws GeneralSecurityException, OperatorCreationException {
+            throws GeneralSecurityException, IOException, OperatorCreationException {
         return new JcaX509CertificateConverter()
                 .getCertificate(new JcaX509v3CertificateBuilder(
                                 NAME, BigInteger.ONE, new Date(0), Date.from(NEVER), NAME, PublicPoint.key(key))
+                        // The signatures differ, so each server's certificate has to vouch for those of the others.
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                         .build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
     }
 
