@@ -4,6 +4,7 @@ import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
@@ -165,6 +166,7 @@ public final class DittoSync {
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
+        SyncClasses.preload();
         try {
             Value.Struct values = PlainValues.arguments(arguments);
             DittoSyncSubscription subscription = new DittoSyncSubscription(

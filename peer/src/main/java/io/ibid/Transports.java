@@ -6,6 +6,7 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.transports.DittoHttpListenConfig;
@@ -80,6 +81,7 @@ final class Transports {
      * @throws DittoException when a port cannot be had; nothing is open then
      */
     synchronized void start(@Nullable String server) throws DittoException {
+        SyncClasses.preload();
         DittoTransportConfig now = config.get();
         TransportSettings.warnOfInert(now, server);
         TransportSettings.warnOfStrangers(connect);

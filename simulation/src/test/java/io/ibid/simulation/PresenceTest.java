@@ -104,6 +104,60 @@ class PresenceTest {
     }
 
     @Test
+    void two_peers_that_meet_again_send_no_record() {
+        SimulatedPeer a = peer();
+        SimulatedPeer b = peer(a);
+        lab.run(4_000);
+        Lab.process(b).database().sync().stop();
+        lab.run(5_000);
+        List<Integer> frames = new ArrayList<>();
+        lab.network.tap((from, to, frame) -> {
+            if (frame[0] == CHANNEL) {
+                frames.add(frame.length);
+            }
+        });
+
+        Lab.process(b).database().sync().start();
+        lab.run(4_000);
+
+        assertThat(seen(a)).isEqualTo("[1] 1{}[0]");
+        assertThat(seen(b)).isEqualTo("[0] 0{}[1]");
+        assertThat(frames).as("one KNOWN each").hasSize(2).allMatch(bytes -> bytes < 40);
+    }
+
+    @Test
+    void what_has_changed_while_a_peer_had_no_links_is_told_when_it_returns() {
+        SimulatedPeer a = peer();
+        SimulatedPeer b = peer(a);
+        lab.run(4_000);
+        Lab.process(b).database().sync().stop();
+        lab.run(5_000);
+        tell(b, "{\"n\":1}");
+        lab.run(5_000);
+
+        Lab.process(b).database().sync().start();
+        lab.run(4_000);
+
+        assertThat(seen(a)).isEqualTo("[1] 1{\"n\":1}[0]");
+    }
+
+    @Test
+    void a_new_neighbour_never_sees_the_links_that_a_peer_had_before_it_was_alone() {
+        SimulatedPeer a = peer();
+        SimulatedPeer b = peer(a);
+        lab.run(4_000);
+        Lab.process(b).database().sync().stop();
+        lab.run(5_000);
+
+        SimulatedPeer c = peer(a);
+        for (int i = 0; i < 400; i++) {
+            lab.run(10);
+            assertThat(seen(c)).doesNotContain("1{}");
+        }
+        assertThat(seen(c)).isEqualTo("[0] 0{}[2]");
+    }
+
+    @Test
     void what_an_application_tells_of_itself_reaches_everybody() {
         SimulatedPeer a = peer();
         SimulatedPeer c = peer(peer(a));

@@ -256,7 +256,7 @@ class SessionTest extends SessionScene {
         assertThat(small.commits.stream().filter(line -> line.startsWith("peer-1 unit")))
                 .hasSize(1);
         assertThat(Lab.field(to, "cars", "id999", "text")).endsWith("49");
-        assertThat(Lab.process(to).stagedEntries()).isZero();
+        assertThat(Lab.process(to).stagedBytes()).isZero();
     }
 
     @Test

@@ -57,7 +57,7 @@ class StagingTest extends SessionScene {
         int changes = 0;
         for (int i = 0; i < 2_000 && complete() < suppliers.size(); i++) {
             lab.run(5);
-            most = Math.max(most, Lab.process(device).stagedEntries());
+            most = Math.max(most, Lab.process(device).stagedBytes() / 1_000);
             if (i % 100 == 50) {
                 String id = "change" + changes++;
                 lab.write(suppliers.get(changes % 5), t -> Lab.insert(t, "cars", id, "x", 1));

@@ -73,6 +73,9 @@ public final class Arrivals {
 
     /** The table of exactly these dots, which may repeat; those that are new here are {@link #PENDING}. */
     public Arrivals of(Dot[] cells) {
+        if (cells.length == 1) {
+            return settled(cells, PENDING);
+        }
         Dot[] found = new Dot[cells.length];
         int n = 0;
         for (Dot dot : cells) {

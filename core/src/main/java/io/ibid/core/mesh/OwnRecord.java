@@ -12,9 +12,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** This peer's own presence record: signs a new version after a change, at most once a second. Loop only. */
+/**
+ * This peer's own presence record: signs a new version after a change, at most once a second. A peer without links signs nothing, since
+ * nobody would get it. If it returns to the same neighbours, its last record is true again, and they need no new one. Loop only.
+ */
 final class OwnRecord {
     private static final Logger log = Logs.of(OwnRecord.class);
+
+    private enum Phase {
+        /** The record is true, or its successor is scheduled. */
+        VALID,
+        /** This peer has no links, and the record has not followed the changes since. */
+        SUSPENDED,
+        /** The record is from before a time without links, and no longer true. It is withheld until its successor is signed. */
+        OUTDATED
+    }
 
     private final Clock clock;
     private final Timers timers;
@@ -23,6 +35,7 @@ final class OwnRecord {
     private final Function<Version, PeerRecord> current;
     private final Runnable onSigned;
     private @Nullable SignedRecord signed;
+    private Phase phase = Phase.VALID;
     private long epoch;
     private long signedAtMs;
     /** Also true while a record is being signed, so that records are signed in the order of their versions. */
@@ -40,10 +53,10 @@ final class OwnRecord {
         this.signedAtMs = clock.monotonicMs() - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value();
     }
 
-    /** Null until the first record of this epoch is signed. */
+    /** Null until the first record of this epoch is signed, and while the record is withheld. */
     @Nullable
     SignedRecord signed() {
-        return signed;
+        return phase == Phase.VALID ? signed : null;
     }
 
     boolean isOlderThan(Version version) {
@@ -64,6 +77,15 @@ final class OwnRecord {
         supersede(new Version(epoch, 0));
     }
 
+    /** Call it when a link has come up, before anything is sent on it. */
+    void onLinkUp() {
+        if (phase == Phase.SUSPENDED) {
+            boolean isTrue =
+                    signed != null && current.apply(signed.record().version()).saysSame(signed.record());
+            phase = isTrue ? Phase.VALID : Phase.OUTDATED;
+        }
+    }
+
     /** The record may have changed. */
     void scheduleUpdate() {
         if (!isScheduled) {
@@ -78,7 +100,8 @@ final class OwnRecord {
         PeerRecord before = signed == null ? null : signed.record();
         PeerRecord now = current.apply(
                 new Version(epoch, before == null ? 0 : before.version().sequence() + 1));
-        if (before != null && now.saysSame(before)) {
+        if (before != null && phase != Phase.OUTDATED && (now.saysSame(before) || !now.hasLinks())) {
+            phase = now.saysSame(before) ? Phase.VALID : Phase.SUSPENDED;
             isScheduled = false;
             return;
         }
@@ -93,6 +116,7 @@ final class OwnRecord {
             }
             if (now.version().epoch() == epoch) {
                 signed = result[0];
+                phase = Phase.VALID;
                 onSigned.run();
             }
             scheduleUpdate(); // for changes made meanwhile

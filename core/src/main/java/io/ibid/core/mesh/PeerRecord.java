@@ -46,6 +46,10 @@ record PeerRecord(
         }
     }
 
+    boolean hasLinks() {
+        return hasServer || !connections.isEmpty();
+    }
+
     /** Whether the owner says that it has a link to this peer. */
     boolean lists(PeerKey peer) {
         return indexOf(peer) >= 0;

@@ -218,6 +218,7 @@ public final class Presence implements SideChannel {
         if (link.isServer()) {
             ServerReport server = new ServerReport(this, link);
             servers.add(server);
+            ownRecord.onLinkUp();
             onOwnChange();
             return server;
         }
@@ -246,6 +247,7 @@ public final class Presence implements SideChannel {
     void addNeighbour(ChannelLink link) {
         links.computeIfAbsent(link.peerKey(), first -> new ArrayList<>(1)).add(link);
         roster.setNeighbour(link.peerKey(), link.transport(), clock.monotonicMs());
+        ownRecord.onLinkUp();
         onOwnChange();
     }
 

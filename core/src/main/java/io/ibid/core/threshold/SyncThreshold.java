@@ -159,7 +159,7 @@ public enum SyncThreshold implements Threshold {
     PROGRESSIVE_SYNC_WAIT_MS(Range.limit(60_000)),
     /** How long one unit may keep the staging area full. */
     STAGING_FULL_MS(Range.limit(60_000)),
-    /** Staged entries that one batch removes from the scratch storage. */
+    /** Staged CHUNKs that one batch removes from the scratch storage. */
     STAGING_REMOVALS(Range.tunable(10_000, 8, 16)),
     /** The longest base delay for which a receiver waits for a change that it knows only by a digest. */
     LAZY_WAIT_MS(Range.tunable(800, 100, 300)),

@@ -58,6 +58,20 @@ public final class BinaryWriter {
         return this;
     }
 
+    /** As {@link #key}, for a name in the binary form whose order the caller has checked. */
+    void encodedKey(byte[] name) {
+        out.bytes(name);
+        keyWritten = true;
+    }
+
+    /** A register's value, which is next in validated CBOR. */
+    void opaque(CborReader cbor) {
+        if (!cbor.scalarToBinary(out)) {
+            value(cbor.value(0));
+        }
+        afterValue();
+    }
+
     /** The next field, name and value, is that of another map. Its bytes are copied, and the order of its name is not checked. */
     public BinaryWriter field(View map, int index) {
         if (depth == 0 || keyWritten) {

@@ -155,12 +155,25 @@ public final class ByteReader {
         }
     }
 
-    byte[] buffer() {
+    /** The array itself: do not change it. */
+    public byte[] buffer() {
         return buffer;
     }
 
+    /** A reader of the next bytes, without a copy. This one skips them. */
+    public ByteReader slice(int length) {
+        require(length);
+        position += length;
+        return new ByteReader(buffer, position - length, position);
+    }
+
+    /** An independent reader of what is left. */
+    public ByteReader copy() {
+        return new ByteReader(buffer, position, end);
+    }
+
     /** The next byte, which stays the next; -1 at the end. */
-    int peek() {
+    public int peek() {
         return position < end ? buffer[position] & 0xff : -1;
     }
 

@@ -84,6 +84,21 @@ public final class ByteWriter {
         return this;
     }
 
+    /** All that the reader has left, without a length. The reader stays where it is. */
+    public ByteWriter bytes(ByteReader rest) {
+        return bytes(rest.buffer(), rest.position(), rest.remaining());
+    }
+
+    /** A range of what another writer holds, without a length. */
+    public ByteWriter bytes(ByteWriter other, int from, int to) {
+        return bytes(other.buffer, from, to - from);
+    }
+
+    /** Reads what was written from the position up to now, without a copy. It stays valid while this writer only appends. */
+    public ByteReader from(int position) {
+        return new ByteReader(buffer, position, size);
+    }
+
     /** Length as a varint, then the bytes. */
     public ByteWriter blob(byte[] bytes) {
         varint(bytes.length);

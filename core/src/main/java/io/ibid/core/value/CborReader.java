@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Reads CBOR, either the deterministic form only or any well-formed one. */
-final class CborReader {
+public final class CborReader {
 
     private static final int INDEFINITE = 31;
     /** Room made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust the memory. */
@@ -19,6 +19,19 @@ final class CborReader {
     CborReader(ByteReader in, boolean canonical) {
         this.in = in;
         this.canonical = canonical;
+    }
+
+    /** Accepts only the deterministic form. */
+    public CborReader(ByteReader in) {
+        this(in, true);
+    }
+
+    /** Copies the next value, with the checks of {@link Cbor#read}, and returns its {@link Nesting#depth}. */
+    public int copyTo(ByteWriter out) {
+        int start = in.position();
+        int depth = skip();
+        out.bytes(in.buffer(), start, in.position() - start);
+        return depth;
     }
 
     Value value(int depth) {
@@ -36,6 +49,55 @@ final class CborReader {
             case CborWriter.TAG -> throw malformed("Tags are not supported");
             default -> simple(initial);
         };
+    }
+
+    /** Texts and numbers are checked without being decoded. */
+    private int skip() {
+        int initial = in.peek();
+        int major = initial >> 5;
+        int info = initial & 0x1f;
+        if (major == CborWriter.TEXT && info != INDEFINITE) {
+            in.skip(1);
+            int length = length(info, 1);
+            Utf8.requireValid(in.buffer(), in.position(), length);
+            in.skip(length);
+        } else if (isSmallInteger(initial)) {
+            in.skip(1);
+            argument(info);
+        } else if (initial == CborWriter.FLOAT64) {
+            requireMinimal(Double.longBitsToDouble(in.skip(1).fixed64()));
+        } else if (initial == CborWriter.FALSE || initial == CborWriter.TRUE) {
+            in.skip(1);
+        } else {
+            return Nesting.depth(value(0));
+        }
+        return 0;
+    }
+
+    /** Converts the next value, which {@link #copyTo} has checked, to the binary form. Returns false and reads nothing if it must be decoded. */
+    boolean scalarToBinary(ByteWriter out) {
+        int initial = in.peek();
+        int major = initial >> 5;
+        if (major == CborWriter.TEXT) {
+            int length = length(in.u8() & 0x1f, 1);
+            out.u8(Tag.TEXT.ordinal()).varint(length).bytes(in.buffer(), in.position(), length);
+            in.skip(length);
+        } else if (isSmallInteger(initial)) {
+            long argument = argument(in.u8() & 0x1f);
+            out.u8(Tag.INT.ordinal()).zigzag(major == CborWriter.NEGATIVE ? ~argument : argument);
+        } else if (initial == CborWriter.FLOAT64) {
+            out.u8(Tag.FLOAT.ordinal()).fixed64(in.skip(1).fixed64());
+        } else if (initial == CborWriter.FALSE || initial == CborWriter.TRUE) {
+            out.u8((in.u8() == CborWriter.TRUE ? Tag.TRUE : Tag.FALSE).ordinal());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /** Whether the byte starts an integer with an argument of at most 32 bits. */
+    private static boolean isSmallInteger(int initial) {
+        return initial >= 0 && initial >> 5 <= CborWriter.NEGATIVE && (initial & 0x1f) <= 26;
     }
 
     private Value integer(long argument, boolean negative) {
@@ -91,10 +153,14 @@ final class CborReader {
 
     private Value twice(long bits) {
         double value = Double.longBitsToDouble(bits);
+        requireMinimal(value);
+        return Value.of(value);
+    }
+
+    private void requireMinimal(double value) {
         if (canonical && (Double.isNaN(value) || (float) value == value)) {
             throw malformed("Non-minimal float encoding");
         }
-        return Value.of(value);
     }
 
     private long argument(int info) {

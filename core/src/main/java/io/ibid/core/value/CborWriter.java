@@ -126,7 +126,7 @@ final class CborWriter {
         }
     }
 
-    private static void number(ByteWriter out, double value) {
+    static void number(ByteWriter out, double value) {
         float single = (float) value;
         if (single == value || Double.isNaN(value)) {
             short half = Float.floatToFloat16(single);

@@ -61,8 +61,17 @@ public final class DocumentId implements Comparable<DocumentId> {
      * @throws MalformedException when they are anything else
      */
     public static DocumentId ofBytes(byte[] canonical) {
-        Value value = Cbor.decode(canonical);
-        return decoded(value, problem(canonical.length), canonical.clone());
+        return read(new ByteReader(canonical), canonical.length);
+    }
+
+    /** As {@link #ofBytes} for the next bytes. */
+    public static DocumentId read(ByteReader in, int length) {
+        byte[] canonical = in.bytes(length);
+        int head = length == 0 ? -1 : canonical[0] & 0xff;
+        // Nearly all ids are texts, and a short one has its length in its first byte.
+        boolean isShortText = length <= 24 && head == (CborWriter.TEXT << 5 | (length - 1)) && length > 0;
+        Value value = isShortText ? new Value.Text(Utf8.decode(canonical, 1, length - 1)) : Cbor.decode(canonical);
+        return decoded(value, problem(length), canonical);
     }
 
     /**
@@ -94,13 +103,12 @@ public final class DocumentId implements Comparable<DocumentId> {
     }
 
     private static @Nullable String problem(Value value) {
-        return switch (value) {
-            case Value.Text ignored -> null;
-            default ->
-                Nesting.depth(value) > Nesting.MAX
-                        ? "The document ID is nested deeper than " + Nesting.MAX + " levels"
-                        : contentProblem(value);
-        };
+        if (value instanceof Value.Text) {
+            return null;
+        }
+        return Nesting.depth(value) > Nesting.MAX
+                ? "The document ID is nested deeper than " + Nesting.MAX + " levels"
+                : contentProblem(value);
     }
 
     /** What is wrong with the first value that no id can hold, at any depth. */

@@ -1,6 +1,7 @@
 package io.ibid.core.value;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Values as bytes that sort like the values: comparing two keys as unsigned bytes gives {@link ValueOrder#compare}. What index
@@ -21,6 +22,10 @@ public final class OrderedKey {
 
     /** The key of a value; MISSING has one too, but not inside an array or struct. */
     public static byte[] encode(Value value) {
+        byte[] text = value instanceof Value.Text plain ? ofAscii(plain.value()) : null;
+        if (text != null) {
+            return text;
+        }
         ByteWriter out = new ByteWriter(32);
         append(out, value);
         return out.toByteArray();
@@ -49,6 +54,21 @@ public final class OrderedKey {
             case Value.Struct struct -> (long) OrderedKeyWriter.STRUCT << 56;
             default -> bodyPrefix(value);
         };
+    }
+
+    /** The key of a text as nearly all ids are; null unless it is ASCII and needs no escapes. */
+    private static byte @Nullable [] ofAscii(String text) {
+        byte[] key = new byte[text.length() + 2];
+        key[0] = OrderedKeyWriter.TEXT;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c <= OrderedKeyWriter.ESCAPE || c >= 0x80) {
+                return null;
+            }
+            key[i + 1] = (byte) c;
+        }
+        key[key.length - 1] = OrderedKeyWriter.END;
+        return key;
     }
 
     private static long textPrefix(String text, Value value) {

@@ -39,6 +39,15 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return keys.get(index);
     }
 
+    /** The characters of the keys, and one more for the length of each. */
+    public long chars() {
+        long chars = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            chars += keys.get(i).length() + 1;
+        }
+        return chars;
+    }
+
     public boolean startsWith(Path prefix) {
         int depth = prefix.keys.size();
         if (keys.size() < depth) {
@@ -71,7 +80,7 @@ public record Path(List<String> keys) implements Comparable<Path> {
     // Written out: the methods that the JVM makes for a record and a list are slow until they are fully compiled.
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Path that && keys.size() == that.keys.size() && startsWith(that);
+        return this == other || (other instanceof Path that && keys.size() == that.keys.size() && startsWith(that));
     }
 
     @Override

@@ -40,11 +40,15 @@ final class Utf8 {
         if (isAscii(bytes, offset, length)) {
             return new String(bytes, 0, offset, length);
         }
-        int invalid = firstInvalid(bytes, offset, offset + length);
+        requireValid(bytes, offset, length);
+        return new String(bytes, offset, length, StandardCharsets.UTF_8);
+    }
+
+    static void requireValid(byte[] bytes, int offset, int length) {
+        int invalid = isAscii(bytes, offset, length) ? -1 : firstInvalid(bytes, offset, offset + length);
         if (invalid >= 0) {
             throw new MalformedException("Invalid UTF-8 at byte " + (invalid - offset) + " of a string");
         }
-        return new String(bytes, offset, length, StandardCharsets.UTF_8);
     }
 
     /** The position of the first byte that does not belong to well-formed UTF-8 (Unicode, table 3-7), or -1. */

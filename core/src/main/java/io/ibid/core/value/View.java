@@ -199,22 +199,12 @@ public final class View {
         out.append(json.toText());
     }
 
-    /** Appends the deterministic CBOR of {@link #toValue}, with the same checks. An ASCII text or an integer is not decoded for that. */
-    public void appendCbor(ByteWriter out) {
-        Tag tag = tag();
-        if (tag == Tag.TEXT) {
-            long range = content();
-            int from = BinaryLayout.start(range);
-            if (BinaryLayout.end(range) == limit && Utf8.isAscii(bytes, from, limit - from)) {
-                CborWriter.head(out, CborWriter.TEXT, limit - from);
-                out.bytes(bytes, from, limit - from);
-                return;
-            }
-        } else if (tag == Tag.INT && BinaryLayout.valueEnd(bytes, start, limit) == limit) {
-            CborWriter.integer(out, reader().integer(limit));
-            return;
-        }
-        Cbor.write(out, toValue());
+    byte[] buffer() {
+        return bytes;
+    }
+
+    int start() {
+        return start;
     }
 
     /** Whether both are texts, or both numbers. */

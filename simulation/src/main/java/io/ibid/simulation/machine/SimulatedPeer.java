@@ -329,16 +329,16 @@ public final class SimulatedPeer {
             return "";
         }
 
-        /** Entries of units that lie in scratch. */
-        public int stagedEntries() {
-            int entries = 0;
+        /** The size of what lies in scratch. */
+        public int stagedBytes() {
+            int bytes = 0;
             try (Snapshot snapshot = scratch.snapshot();
                     Cursor cursor = snapshot.scan(new byte[0], null, false)) {
                 while (cursor.next()) {
-                    entries++;
+                    bytes += cursor.key().length + cursor.value().length;
                 }
             }
-            return entries;
+            return bytes;
         }
 
         @Override

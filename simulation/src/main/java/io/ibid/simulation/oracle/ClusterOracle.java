@@ -143,9 +143,9 @@ public final class ClusterOracle {
             if (isAllInOrder() && gaps(process) > 0) {
                 throw new Violation("I2", peer.address() + " counts causal gaps where there are none");
             }
-            if (process.stagedEntries() > 0) {
+            if (process.stagedBytes() > 0) {
                 throw new Violation(
-                        "I11", peer.address() + " is quiet and has " + process.stagedEntries() + " entries in scratch");
+                        "I11", peer.address() + " is quiet and has " + process.stagedBytes() + " bytes in scratch");
             }
         }
         for (int number = 0; number < peers.size(); number++) {

@@ -83,7 +83,7 @@ public interface IncomingUnit {
         /** Costs a decoding of a plain document, which {@link #vv} and {@link #floor} do not. */
         public Delta delta() {
             if (delta == null) {
-                delta = Objects.requireNonNull(plain).toDelta(key);
+                delta = Objects.requireNonNull(plain).toDelta();
             }
             return delta;
         }

@@ -56,6 +56,8 @@ final class UnitDecision {
     private final LatestChanges news = new LatestChanges();
     private final long believedUpTo;
     private int late;
+    private @Nullable String lastCollection;
+    private Reception.Interest lastInterest = Reception.Interest.NONE;
 
     UnitDecision(Head head, IncomingUnit unit, Refusals refusals) {
         this.head = head;
@@ -210,7 +212,11 @@ final class UnitDecision {
     /** A document that is not here is taken when a subscription selects it as it would become. */
     private boolean isWanted(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
-        return switch (unit.reception().interest(key.collection())) {
+        if (!key.collection().equals(lastCollection)) {
+            lastCollection = key.collection();
+            lastInterest = unit.reception().interest(key.collection());
+        }
+        return switch (lastInterest) {
             case ALL -> true;
             case NONE -> false;
             case SOME -> {

@@ -26,11 +26,11 @@ public record Encoded(
 
     /** The record of a commit. */
     public byte[] at(long commit) {
-        return new ByteWriter(body.length + 11)
-                .u8(flags)
-                .varint(commit)
-                .bytes(body)
-                .toByteArray();
+        ByteWriter head = new ByteWriter(16).u8(flags).varint(commit);
+        byte[] record = new byte[head.size() + body.length];
+        head.copyTo(record, 0);
+        System.arraycopy(body, 0, record, head.size(), body.length);
+        return record;
     }
 
     boolean isVisible(boolean hideHusks) {

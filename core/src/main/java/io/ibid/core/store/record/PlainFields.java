@@ -5,82 +5,66 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.FieldType;
-import io.ibid.core.value.MalformedException;
-import io.ibid.core.value.Path;
-import io.ibid.core.value.ValueOrder;
+import io.ibid.core.value.RecentShapes;
+import io.ibid.core.value.Shape;
 import io.ibid.core.value.View;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stored document as it is sent to a peer that has nothing of it, read straight from its record. It has only registers, each with one
- * cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Immutable.
+ * cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Nobody changes its parts.
  *
- * @param exists the event of EXIST
- * @param fields the leaves, in the order of their paths
- * @param values the CBOR of all leaves, one after the other
+ * @param dots the events of EXIST and of each leaf
+ * @param leaves the CBOR of all leaves, one after the other
+ * @param ends where each leaf ends there
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record PlainFields(VersionVector vv, Dot exists, List<Field> fields, byte[] values) {
+public record PlainFields(VersionVector vv, Dot[] dots, Shape shape, ByteWriter leaves, int[] ends) {
 
-    /** @param end where its value ends in {@link #values} */
-    public record Field(Path path, Dot dot, int end) {}
-
-    /** Returns null unless the document is plain and the receiver has nothing; then a delta must be extracted. */
-    public static @Nullable PlainFields of(Record record, Known base) {
-        boolean hasNothing = (base instanceof Known.ByCommit byCommit && byCommit.commit() == 0)
+    /** Whether a receiver with this base has nothing of the document. */
+    public static boolean isWantedWhole(Known base) {
+        return (base instanceof Known.ByCommit byCommit && byCommit.commit() == 0)
                 || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty());
-        return hasNothing && !record.isTombstone() ? record.guarded(() -> new Reader(record).read()) : null;
     }
 
-    private static final class Reader {
-        private final View document;
-        private final TailReader tail;
-        private final List<Field> fields = new ArrayList<>();
-        private final ByteWriter values = new ByteWriter(256);
+    /** Returns null unless the document is plain; then a delta must be extracted. */
+    public static @Nullable PlainFields of(Record record, RecentShapes shapes) {
+        return record.isTombstone() ? null : record.guarded(() -> read(record, shapes));
+    }
 
-        Reader(Record record) {
-            document = record.view();
-            tail = record.tail();
+    private static @Nullable PlainFields read(Record record, RecentShapes shapes) {
+        TailReader tail = record.tail();
+        if (!tail.isPlain()) {
+            return null;
         }
+        View map = record.view();
+        ByteWriter leaves = new ByteWriter(Math.min(record.sizeBytes(), 4 << 10));
+        for (int i = 0; i <= shapes.size(); i++) {
+            Shape shape = i < shapes.size() ? shapes.get(i) : newShape(map);
+            int[] ends = new int[shape == null ? 0 : shape.paths().size()];
+            if (shape != null && shape.toCbor(map, leaves.clear(), ends)) {
+                shapes.use(shape);
+                return new PlainFields(tail.vv(), dots(tail, ends.length + 1), shape, leaves, ends);
+            }
+        }
+        return null;
+    }
 
-        @Nullable
-        PlainFields read() {
-            if (!tail.isPlain()) {
-                return null;
-            }
-            tail.events();
-            Dot exists = tail.nextEvent();
-            if (!addLeaves(document, Path.ROOT)
-                    || StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(fields.size() + 1)) {
-                return null;
-            }
-            tail.expectEnd();
-            return new PlainFields(tail.vv(), exists, fields, values.toByteArray());
-        }
+    private static @Nullable Shape newShape(View map) {
+        Shape shape = Shape.of(map, StoreThreshold.PLAIN_DOCUMENT_SLOTS.intValue());
+        boolean isTooWide = shape != null
+                && StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(
+                        shape.paths().size() + 1L);
+        return isTooWide ? null : shape;
+    }
 
-        /** Returns false at the first leaf that is not a register. */
-        private boolean addLeaves(View map, Path path) {
-            int size = map.size();
-            String previous = null;
-            for (int i = 0; i < size; i++) {
-                String name = map.name(i);
-                if (previous != null && ValueOrder.KEYS.compare(previous, name) >= 0) {
-                    throw new MalformedException("The fields of the record are out of order");
-                }
-                previous = name;
-                View child = map.child(i);
-                FieldType type = child.fieldType();
-                if (type == FieldType.REGISTER) {
-                    child.appendCbor(values);
-                    fields.add(new Field(path.child(name), tail.nextEvent(), values.size()));
-                } else if (type != FieldType.MAP || !addLeaves(child, path.child(name))) {
-                    return false;
-                }
-            }
-            return true;
+    private static Dot[] dots(TailReader tail, int count) {
+        tail.events();
+        Dot[] dots = new Dot[count];
+        for (int i = 0; i < count; i++) {
+            dots[i] = tail.nextEvent();
         }
+        tail.expectEnd();
+        return dots;
     }
 }

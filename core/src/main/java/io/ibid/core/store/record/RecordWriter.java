@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
-import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
@@ -15,6 +14,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Shape;
 import io.ibid.core.value.Value;
 
 /**
@@ -86,16 +86,15 @@ public final class RecordWriter {
 
     /** Encodes a document that is new here: the same bytes as if it had been merged into an empty one first. */
     public Encoded encode(PlainDocument document) {
-        body.clear().bytes(document.value());
+        Shape shape = document.shape();
+        body.clear();
+        shape.toBinary(document.leaves(), value);
+        int valueBytes = body.size();
         tail.plain(document.vv(), Arrivals.NONE.of(document.dots()), document.dots());
-        return new Encoded(
-                document.flags(),
-                takeBody(),
-                document.value().length,
-                0,
-                tail.greatestActor(),
-                0,
-                document.hasTokens());
+        int flags = RecordFlags.EXISTS
+                | (shape.paths().isEmpty() ? 0 : RecordFlags.FIELDS)
+                | (shape.isNested() ? RecordFlags.TYPED : 0);
+        return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, false);
     }
 
     /** Encodes a document as it becomes when this event overwrites some of its fields. */
@@ -128,7 +127,7 @@ public final class RecordWriter {
     }
 
     /** Whether the slots are, besides EXIST, exactly the leaves of the value. */
-    static boolean arePlain(Slots slots) {
+    private static boolean arePlain(Slots slots) {
         int size = slots.size();
         if (size == 0 || slots.key(0).type() != null) {
             return false;
@@ -169,13 +168,6 @@ public final class RecordWriter {
         int valueBytes = body.size();
         tail.plain(document, commit);
         return new Encoded(plainFlags(slots), takeBody(), valueBytes, 0, tail.greatestActor(), 0, hasTokens(slots));
-    }
-
-    /** Encodes only the value of these {@link #arePlain plain} slots. */
-    PlainDocument plainDocument(VersionVector vv, Dot[] dots, Slots slots) {
-        body.clear();
-        map(slots, 1, slots.size(), 0);
-        return new PlainDocument(vv, dots, plainFlags(slots), hasTokens(slots), takeBody());
     }
 
     private static int plainFlags(Slots slots) {

@@ -103,8 +103,8 @@ final class ReceiveLane {
     void stage(Message.Chunk chunk, SortedMap<String, Long> currentTags) {
         credit.consume(chunk.length());
         staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
-        if (phase != Phase.ABANDONED) {
-            chunk.entries().forEach(entry -> staging.add(entry.key(), entry.delta()));
+        if (phase != Phase.ABANDONED && !chunk.entries().isEmpty()) {
+            staging.add(chunk.entries());
         }
         staging.endChunk(chunk.length());
         if (chunk.checkpoint() != null) {

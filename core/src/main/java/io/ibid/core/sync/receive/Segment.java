@@ -1,26 +1,25 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.storage.Batch;
-import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive entries of one lane: the first ones in memory, the rest spilled to the scratch storage. The loop fills a segment and seals it.
+ * Consecutive {@link StagedBlock}s of one lane: the first ones in memory, the rest spilled to the scratch storage. The loop fills a segment and seals it.
  * After that no entry is added, so other threads may scan it while the loop stages what follows.
  */
 final class Segment {
@@ -32,7 +31,7 @@ final class Segment {
     /** The prefix of its keys in the scratch storage. */
     private final long id;
 
-    private final List<Entry> inMemory = new ArrayList<>();
+    private final List<byte[]> inMemory = new ArrayList<>();
     private long inMemoryBytes;
     private long spilledCount;
     private long bytes;
@@ -42,9 +41,6 @@ final class Segment {
 
     /** Documents that a NEED has requested again; scans skip their entries. Replaced as a whole. */
     private volatile SortedSet<DocumentKey> dropped = Collections.emptySortedSet();
-
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Entry(DocumentKey key, byte[] delta) {}
 
     private record Seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {}
 
@@ -63,31 +59,29 @@ final class Segment {
         return bytes;
     }
 
-    /** Fails if the session's memory is used up, or if an earlier entry was spilled. */
-    boolean tryAddInMemory(DocumentKey key, byte[] delta) {
-        if (spilledCount > 0 || !memory.tryReserve(delta.length)) {
+    /** Fails if the session's memory is used up, or if an earlier block was spilled. */
+    boolean tryAddInMemory(byte[] block) {
+        if (spilledCount > 0 || !memory.tryReserve(block.length)) {
             return false;
         }
-        count(delta);
-        inMemory.add(new Entry(key, delta));
-        inMemoryBytes += delta.length;
+        count(block);
+        inMemory.add(block);
+        inMemoryBytes += block.length;
         return true;
     }
 
-    /** Adds the entry to a batch, which the caller writes to the scratch storage. */
-    void spill(DocumentKey key, byte[] delta, Batch batch) {
-        count(delta);
-        ByteWriter value = new ByteWriter(delta.length + 64);
-        value.text(key.collection()).blob(key.id().bytes()).bytes(delta);
-        batch.put(scratchKey(spilledCount++), value.toByteArray());
+    /** Adds the block to a batch, which the caller writes to the scratch storage. */
+    void spill(byte[] block, Batch batch) {
+        count(block);
+        batch.put(scratchKey(spilledCount++), block);
     }
 
-    private void count(byte[] delta) {
+    private void count(byte[] block) {
         if (seal != null) {
             throw new AssertionError("an entry was added to the sealed segment " + id);
         }
-        bytes += delta.length;
-        storage.quota().add(delta.length);
+        bytes += block.length;
+        storage.quota().add(block.length);
     }
 
     private byte[] scratchKey(long index) {
@@ -137,9 +131,21 @@ final class Segment {
 
     /** One scan of the entries, in the order of their arrival. */
     final class Scan implements AutoCloseable {
+        /** The number of each block that the scan has reached, by the index of its first entry. */
+        private final TreeMap<Integer, Integer> reached = new TreeMap<>();
+
         private int nextIndex;
         private @Nullable Snapshot snapshot;
-        private @Nullable Cursor cursor;
+
+        /** The block that holds the last entry, and the index of its first one. */
+        private @Nullable StagedBlock block;
+
+        private int blockStart;
+
+        /** Likewise the block that {@link #get} has read last. */
+        private @Nullable StagedBlock earlier;
+
+        private int earlierStart;
 
         IncomingUnit.@Nullable Staged next() {
             IncomingUnit.Staged staged = nextIncludingDropped();
@@ -150,18 +156,27 @@ final class Segment {
         }
 
         private IncomingUnit.@Nullable Staged nextIncludingDropped() {
-            if (nextIndex < inMemory.size()) {
-                return get(nextIndex++);
+            if (block == null || nextIndex == blockStart + block.size()) {
+                int number = reached.size();
+                if (number == inMemory.size() + spilledCount) {
+                    return null;
+                }
+                block = read(number);
+                blockStart = nextIndex;
+                reached.put(blockStart, number);
             }
-            if (spilledCount == 0) {
-                return null;
+            return block.get(nextIndex++ - blockStart);
+        }
+
+        private StagedBlock read(int number) {
+            if (number < inMemory.size()) {
+                return new StagedBlock(inMemory.get(number));
             }
-            if (cursor == null) {
+            if (snapshot == null) {
                 snapshot = storage.snapshot();
-                cursor = snapshot.scan(scratchKey(0), scratchKey(spilledCount), false);
             }
-            nextIndex++;
-            return cursor.next() ? decode(cursor.value()) : null;
+            byte[] spilled = snapshot.get(scratchKey(number - inMemory.size()));
+            return new StagedBlock(Objects.requireNonNull(spilled, "a staged block is missing in the scratch storage"));
         }
 
         /** The index of the entry that {@link #next} has returned last. Dropped entries have indexes too. */
@@ -171,25 +186,16 @@ final class Segment {
 
         /** An entry that this scan has reached. */
         IncomingUnit.Staged get(int index) {
-            if (index < inMemory.size()) {
-                Entry entry = inMemory.get(index);
-                return StagedCodec.decode(entry.key, new ByteReader(entry.delta));
+            Map.Entry<Integer, Integer> start = reached.floorEntry(index);
+            if (earlier == null || earlierStart != start.getKey()) {
+                earlier = read(start.getValue());
+                earlierStart = start.getKey();
             }
-            byte[] value = snapshot == null ? null : snapshot.get(scratchKey(index - inMemory.size()));
-            return decode(Objects.requireNonNull(value, "the scan has not reached this entry"));
-        }
-
-        private static IncomingUnit.Staged decode(byte[] value) {
-            ByteReader in = new ByteReader(value);
-            DocumentKey key = new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
-            return StagedCodec.decode(key, in);
+            return earlier.get(index - earlierStart);
         }
 
         @Override
         public void close() {
-            if (cursor != null) {
-                cursor.close();
-            }
             if (snapshot != null) {
                 snapshot.close();
             }

@@ -141,6 +141,7 @@ final class StagedUnit implements IncomingUnit {
         private final TreeMap<Integer, Stretch> stretches = new TreeMap<>();
 
         private final List<Segment.Scan> opened = new ArrayList<>();
+        private @Nullable Stretch last;
         private int segmentIndex;
         private int position;
 
@@ -153,9 +154,10 @@ final class StagedUnit implements IncomingUnit {
                 Segment.Scan segment = opened.get(segmentIndex);
                 Staged staged = segment.next();
                 if (staged != null) {
-                    Stretch stretch = new Stretch(segment, segment.lastIndex() - position);
-                    if (position == 0 || !stretch.equals(stretches.lastEntry().getValue())) {
-                        stretches.put(position, stretch);
+                    int shift = segment.lastIndex() - position;
+                    if (last == null || !last.segment.equals(segment) || last.shift != shift) {
+                        last = new Stretch(segment, shift);
+                        stretches.put(position, last);
                     }
                     position++;
                     return staged;

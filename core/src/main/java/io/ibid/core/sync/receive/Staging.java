@@ -1,8 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.storage.Batch;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,14 +67,15 @@ final class Staging {
         checkpoint = next;
     }
 
-    void add(DocumentKey key, Delta delta) {
-        byte[] encoded = memory.storage().codec().encode(delta);
+    /** Adds the entries of one CHUNK. */
+    void add(List<Message.Entry> entries) {
+        byte[] block = memory.storage().encoder().encode(entries);
         if (open == null) {
             open = new Segment(memory);
         }
-        if (!open.tryAddInMemory(key, encoded)) {
+        if (!open.tryAddInMemory(block)) {
             pending = pending == null ? new Batch() : pending;
-            open.spill(key, encoded, pending);
+            open.spill(block, pending);
         }
     }
 

@@ -22,7 +22,7 @@ final class StagingStorage {
     private final long sessionBytesMax;
     private final StagingQuota quota;
 
-    private final StagedCodec codec = new StagedCodec();
+    private final StagedBlock.Encoder encoder = new StagedBlock.Encoder();
     private final Queue<Write> writes = new ArrayDeque<>();
 
     private boolean isWriting;
@@ -38,8 +38,8 @@ final class StagingStorage {
         this.quota = new StagingQuota(config.stagingBytesMax());
     }
 
-    StagedCodec codec() {
-        return codec;
+    StagedBlock.Encoder encoder() {
+        return encoder;
     }
 
     StagingQuota quota() {

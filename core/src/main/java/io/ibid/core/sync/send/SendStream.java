@@ -16,6 +16,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.RecentShapes;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
@@ -59,6 +60,9 @@ final class SendStream {
 
     /** The checkpoints that no CHUNK has reported yet, by ascending offset. Allocated on demand. */
     private @Nullable ArrayDeque<Checkpoint> checkpoints;
+
+    /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
+    private @Nullable RecentShapes shapes;
 
     /** @param tagChanges called once for each CHUNK, which carries the result */
     SendStream(int number, SendContext context, Supplier<SortedMap<String, Long>> tagChanges) {
@@ -133,7 +137,7 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         DocumentKey key = record.key();
-        PlainFields plain = isDigest ? null : PlainFields.of(record, base);
+        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) ? null : PlainFields.of(record, shapes());
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
             context.out().lane(number).append(key, plain);
             onWritten(key);
@@ -154,6 +158,13 @@ final class SendStream {
         }
         onWritten(key);
         return true;
+    }
+
+    private RecentShapes shapes() {
+        if (shapes == null) {
+            shapes = new RecentShapes();
+        }
+        return shapes;
     }
 
     private void onWritten(DocumentKey key) {
@@ -297,6 +308,7 @@ final class SendStream {
         }
         documentsSinceCut = 0;
         bytesSinceCut = 0;
+        shapes = null;
         discardCheckpoints();
     }
 }

@@ -98,9 +98,10 @@ final class DictionaryReader {
             return documents.get(number);
         }
         String collection = collection(in);
-        byte[] id = in.bytes(in.varint(DocumentId.BYTES_MAX));
-        Dictionary.Document document = new Dictionary.Document(new DocumentKey(collection, DocumentId.ofBytes(id)));
-        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(id.length)) {
+        int length = in.varint(DocumentId.BYTES_MAX);
+        Dictionary.Document document =
+                new Dictionary.Document(new DocumentKey(collection, DocumentId.read(in, length)));
+        if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(length)) {
             documents.add(document);
         }
         return document;

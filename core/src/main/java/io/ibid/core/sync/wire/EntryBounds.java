@@ -38,11 +38,8 @@ public final class EntryBounds {
 
     /** Whether every reader accepts the document. If that is not certain, {@link #violation} decides on its delta. */
     public static boolean surelyFits(PlainFields document, int recordBytes) {
-        long pathChars = 0;
-        for (PlainFields.Field field : document.fields()) {
-            pathChars += chars(field.path());
-        }
-        long cells = document.fields().size() + 1L;
+        long pathChars = document.shape().pathChars();
+        long cells = document.dots().length;
         return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
                 && cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
                 && bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes)
@@ -64,11 +61,11 @@ public final class EntryBounds {
         long pathChars = 0;
         long items = 3L * delta.vv().size() + delta.epochs().size();
         for (int i = 0; i < slots.size(); i++) {
-            pathChars += chars(slots.key(i).path());
+            pathChars += slots.key(i).path().chars();
             items += slots.slot(i).size();
         }
         for (Path path : delta.epochs().keySet()) {
-            pathChars += chars(path);
+            pathChars += path.chars();
         }
         if (!SyncThreshold.ENTRY_BYTES.isExceededBy(bytesAtMost(pathChars, items, recordBytes))) {
             return false;
@@ -80,14 +77,5 @@ public final class EntryBounds {
         new EntryWriter(new DictionaryWriter(0)).write(alone, key, delta);
         // In a lane's fuller dictionaries each number may take one more byte.
         return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items);
-    }
-
-    /** The characters of the keys, and one more for the length of each. */
-    private static long chars(Path path) {
-        long chars = 0;
-        for (int i = 0; i < path.depth(); i++) {
-            chars += path.key(i).length() + 1;
-        }
-        return chars;
     }
 }

@@ -11,12 +11,17 @@ import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.store.record.PlainDocument;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.CborReader;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +32,31 @@ final class EntryReader {
     private final Ablation ablation;
     private Dot previousDot = Dot.ZERO;
 
+    /** Null until an entry of the present CHUNK starts like a plain document. */
+    private @Nullable PlainSlots plainSlots;
+
+    private int chunkBytes;
+
     EntryReader(DictionaryReader dictionaries, Ablation ablation) {
         this.dictionaries = dictionaries;
         this.ablation = ablation;
     }
 
-    Message.Entry read(ByteReader in) {
+    /** Reads the entries that end in one CHUNK. */
+    List<Message.Entry> read(List<ByteReader> bodies) {
+        chunkBytes = 0;
+        for (ByteReader body : bodies) {
+            chunkBytes += body.remaining();
+        }
+        List<Message.Entry> entries = new ArrayList<>(bodies.size());
+        for (ByteReader body : bodies) {
+            entries.add(read(body));
+        }
+        plainSlots = null;
+        return entries;
+    }
+
+    private Message.Entry read(ByteReader in) {
         int head = in.u8();
         int kind = head & EntryWriter.KIND_MASK;
         if (head > 0x7f || kind > EntryWriter.KIND_DIGEST) {
@@ -56,7 +80,16 @@ final class EntryReader {
         }
         VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? knownReap : knownReap.join(dictionaries.vector(in));
         SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
-        Slots slots = slots(in);
+        int size = in.count(1);
+        boolean mayBePlain = (head & ~EntryWriter.IS_FRESH) == EntryWriter.KIND_DELTA && reap.isEmpty();
+        PlainSlots first = mayBePlain ? plainSlots(in, size, vv) : null;
+        PlainDocument plain = first != null && first.size() == size ? first.toDocument(vv) : null;
+        if (plain != null) {
+            in.expectEnd();
+            document.remember(vv, reap);
+            return new Message.Entry(document.key(), plain);
+        }
+        Slots slots = slots(in, size, first == null ? new Slots(Math.min(size, 1024)) : first.toSlots());
         VersionVector floor = isComplete ? VersionVector.EMPTY : reap;
         if ((head & EntryWriter.HAS_FLOOR) != 0) {
             floor = floor.join(floor(in, knownVv));
@@ -81,10 +114,41 @@ final class EntryReader {
         return epochs;
     }
 
-    private Slots slots(ByteReader in) {
-        int size = in.count(1);
-        Slots slots = new Slots(Math.min(size, 1024));
-        for (int i = 0; i < size; i++) {
+    /** Reads EXIST and the registers that follow it, each with one cell. Returns null and reads nothing if the entry cannot be plain. */
+    private @Nullable PlainSlots plainSlots(ByteReader in, int size, VersionVector vv) {
+        if (size == 0
+                || !isOneCell(in.peek(), SlotKey.EXIST.rank())
+                || StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(size)
+                || vv.size() > StoreThreshold.DOCUMENT_ACTORS.value()) {
+            return null;
+        }
+        PlainSlots slots = plainSlots == null ? new PlainSlots(chunkBytes) : plainSlots;
+        plainSlots = slots;
+        slots.begin(dot(in, in.u8()));
+        CborReader values = new CborReader(in);
+        for (int i = 1; i < size && isOneCell(in.peek(), FieldType.REGISTER.rank()); i++) {
+            int tag = in.u8();
+            Path path = dictionaries.path(in);
+            slots.add(path, dot(in, tag), values);
+        }
+        return slots;
+    }
+
+    private static boolean isOneCell(int tag, int rank) {
+        return (tag & ~EntryWriter.SAME_DOT) == (EntryWriter.ONE_CELL | rank);
+    }
+
+    /** The dot of a slot with one cell. */
+    private Dot dot(ByteReader in, int tag) {
+        if ((tag & EntryWriter.SAME_DOT) == 0) {
+            previousDot = dictionaries.dot(in);
+        }
+        return previousDot;
+    }
+
+    /** Appends slots until there are so many. */
+    private Slots slots(ByteReader in, int size, Slots slots) {
+        while (slots.size() < size) {
             int tag = in.u8();
             int rank = tag & EntryWriter.RANK_MASK;
             SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(dictionaries.path(in), rank);
@@ -94,8 +158,7 @@ final class EntryReader {
     }
 
     private Slot one(ByteReader in, @Nullable FieldType type, int tag) {
-        Dot dot = (tag & EntryWriter.SAME_DOT) != 0 ? previousDot : dictionaries.dot(in);
-        previousDot = dot;
+        Dot dot = dot(in, tag);
         return Slot.of(dot, (tag & EntryWriter.ONE_TOMB) != 0 ? Cell.TOMB : content(in, type, dot));
     }
 

@@ -14,6 +14,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
+import java.util.List;
 
 /**
  * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was last sent, and a cell
@@ -95,13 +96,12 @@ final class EntryWriter {
         VersionVector changed = beyond(plain.vv(), isFresh ? VersionVector.EMPTY : document.vv());
         dictionaries.vector(out, changed);
         previousDot = greatest(changed);
-        out.varint(plain.fields().size() + 1L);
-        slotOfOneCell(out, SlotKey.EXIST.rank(), Path.ROOT, plain.exists());
-        int start = 0;
-        for (PlainFields.Field field : plain.fields()) {
-            slotOfOneCell(out, FieldType.REGISTER.rank(), field.path(), field.dot());
-            out.bytes(plain.values(), start, field.end() - start);
-            start = field.end();
+        List<Path> paths = plain.shape().paths();
+        out.varint(paths.size() + 1L);
+        slotOfOneCell(out, SlotKey.EXIST.rank(), Path.ROOT, plain.dots()[0]);
+        for (int i = 0, start = 0; i < paths.size(); start = plain.ends()[i++]) {
+            slotOfOneCell(out, FieldType.REGISTER.rank(), paths.get(i), plain.dots()[i + 1]);
+            out.bytes(plain.leaves(), start, plain.ends()[i]);
         }
         document.remember(plain.vv(), VersionVector.EMPTY);
     }

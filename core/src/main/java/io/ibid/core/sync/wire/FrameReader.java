@@ -298,12 +298,13 @@ public final class FrameReader {
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
         Message.Checkpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint() : null;
-        byte[] bytes = in.blob();
+        ByteReader bytes = in.slice(in.count(1));
+        int length = bytes.remaining();
         int lane = flags & MessageType.LANE_MASK;
         LaneReader reader = lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
         List<Message.Entry> entries = reader.feed(bytes);
         return new Message.Chunk(
-                lane, reader.sequence(), requireUnsigned(previousCommit), tags, bytes.length, entries, checkpoint);
+                lane, reader.sequence(), requireUnsigned(previousCommit), tags, length, entries, checkpoint);
     }
 
     private Message.Checkpoint checkpoint() {

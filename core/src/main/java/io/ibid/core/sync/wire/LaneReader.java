@@ -33,22 +33,24 @@ final class LaneReader {
     }
 
     /** Reads the bytes of one CHUNK, and returns the entries that end in it. */
-    List<Message.Entry> feed(byte[] bytes) {
+    List<Message.Entry> feed(ByteReader chunk) {
         sequence++;
-        byte[] stream = bytes;
-        int end = bytes.length;
+        byte[] stream = chunk.buffer();
+        int at = chunk.position();
+        int end = at + chunk.remaining();
         if (partialLength > 0) {
-            appendPartial(bytes, 0, bytes.length);
+            appendPartial(stream, at, end - at);
             stream = partial;
+            at = 0;
             end = partialLength;
         }
-        List<Message.Entry> complete = new ArrayList<>();
-        int at = 0;
+        List<ByteReader> bodies = new ArrayList<>();
         for (int start = bodyStart(stream, at, end); start > 0; start = bodyStart(stream, at, end)) {
             int length = bodyLength(stream, at);
-            complete.add(entries.read(new ByteReader(stream, start, start + length)));
+            bodies.add(new ByteReader(stream, start, start + length));
             at = start + length;
         }
+        List<Message.Entry> complete = entries.read(bodies);
         keepRest(stream, at, end);
         return complete;
     }

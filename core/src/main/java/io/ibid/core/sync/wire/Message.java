@@ -3,10 +3,12 @@ package io.ibid.core.sync.wire;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -258,8 +260,53 @@ public sealed interface Message {
         }
     }
 
-    /** One document's change. */
-    record Entry(DocumentKey key, Delta delta) {}
+    /** One document's change. Entries are equal if their keys and deltas are, in whichever form they hold them. */
+    final class Entry {
+        private final DocumentKey key;
+        private final @Nullable Delta delta;
+        private final @Nullable PlainDocument plain;
+
+        public Entry(DocumentKey key, Delta delta) {
+            this.key = key;
+            this.delta = delta;
+            this.plain = null;
+        }
+
+        Entry(DocumentKey key, PlainDocument plain) {
+            this.key = key;
+            this.delta = null;
+            this.plain = plain;
+        }
+
+        public DocumentKey key() {
+            return key;
+        }
+
+        /** Decodes a plain document at each call. */
+        public Delta delta() {
+            return delta == null ? Objects.requireNonNull(plain).toDelta() : delta;
+        }
+
+        /** Null unless the delta is a plain document. */
+        public @Nullable PlainDocument plain() {
+            return plain;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Entry that && key.equals(that.key) && delta().equals(that.delta());
+        }
+
+        @Override
+        public int hashCode() {
+            return key.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "Entry[key=" + key + ", delta=" + delta() + "]";
+        }
+    }
 
     /**
      * Sender: closes a unit, which is all that was sent since the previous CUT. The receiver applies it atomically.

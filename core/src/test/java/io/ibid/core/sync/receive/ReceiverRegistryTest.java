@@ -14,15 +14,12 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.MemoryStorage;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.TokenCache;
 import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Value;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +70,7 @@ class ReceiverRegistryTest {
     /** A backfill that holds 100 bytes of memory until it is discarded. */
     private InterruptedBackfill backfill() {
         Segment segment = new Segment(registry.staging().newAllowance());
-        assertThat(segment.tryAddInMemory(new DocumentKey("cars", DocumentId.of(Value.of("a"))), new byte[100]))
-                .isTrue();
+        assertThat(segment.tryAddInMemory(new byte[100])).isTrue();
         return new InterruptedBackfill(
                 new TreeSet<>(), List.of(segment), new Message.Checkpoint(1, null, 1, 0), Message.NO_TAGS, List.of());
     }
