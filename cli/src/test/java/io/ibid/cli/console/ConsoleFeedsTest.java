@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @InBrowser
 class ConsoleFeedsTest {
     @Test
-    void a_feed_is_created_shows_its_failure_gets_another_sink_and_is_deleted(ConsoleBrowser browser, Site shared)
+    void a_feed_is_created_shows_its_failure_gets_another_sink_and_is_deleted(ConsoleBrowser browser, Site site)
             throws IOException {
         HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", exchange -> {
@@ -22,7 +22,6 @@ class ConsoleFeedsTest {
         webhook.start();
         try {
             String url = "http://127.0.0.1:" + webhook.getAddress().getPort();
-            Site site = shared.createDatabase("feeds");
             site.execute("INSERT INTO cars DOCUMENTS ({'_id':1,'name':'a'})");
             browser.open(site, "/admin/feeds");
             browser.press("New feed");
