@@ -36,40 +36,50 @@ record TopicSettings(int partitions, int replicas, Map<String, String> config) {
         return new TopicSettings(1, replicas, config);
     }
 
-    /** What is unsafe with any number of brokers. */
-    List<String> faults() {
-        List<String> faults = new ArrayList<>();
-        if (partitions != 1) {
-            faults.add("it has " + partitions + " partitions instead of one");
+    /** A setting that could lose data. */
+    record Fault(String risk, String remedy) {
+        @Override
+        public String toString() {
+            return risk + " (" + remedy + ")";
         }
-        require(faults, "cleanup.policy", "delete", "compaction removes records");
-        require(faults, "retention.ms", "-1", "Kafka deletes old records");
-        require(faults, "retention.bytes", "-1", "Kafka deletes old records");
-        if (number("max.message.bytes", MESSAGE_BYTES) < MESSAGE_BYTES) {
-            faults.add("max.message.bytes=" + config.get("max.message.bytes") + " rejects large writes (set it to "
-                    + MESSAGE_BYTES + " or more)");
+    }
+
+    /** What is unsafe with any number of brokers. */
+    List<Fault> faults() {
+        List<Fault> faults = new ArrayList<>();
+        if (partitions != 1) {
+            faults.add(new Fault("it has " + partitions + " partitions instead of one", "restore a backup"));
+        }
+        require(faults, "cleanup.policy", "delete", "lets compaction remove records");
+        require(faults, "retention.ms", "-1", "deletes old records");
+        require(faults, "retention.bytes", "-1", "deletes old records");
+        long messageBytes = number("max.message.bytes", MESSAGE_BYTES);
+        if (messageBytes < MESSAGE_BYTES) {
+            faults.add(new Fault(
+                    "max.message.bytes=" + messageBytes + " rejects large writes",
+                    "set it to " + MESSAGE_BYTES + " or more"));
         }
         return faults;
     }
 
     /** What loses acknowledged writes when one broker is lost. */
-    List<String> replicationFaults() {
-        List<String> faults = new ArrayList<>();
+    List<Fault> replicationFaults() {
+        List<Fault> faults = new ArrayList<>();
         if (replicas < 2) {
-            faults.add("replication.factor=1 keeps one copy (add replicas with kafka-reassign-partitions)");
+            faults.add(new Fault("replication.factor=1 keeps one copy", "add replicas with kafka-reassign-partitions"));
         }
         if (number("min.insync.replicas", 2) < 2) {
-            faults.add("min.insync.replicas=1 acknowledges a write that only one broker has (set it to 2)");
+            faults.add(new Fault("min.insync.replicas=1 acknowledges a write that only one broker has", "set it to 2"));
         }
-        require(faults, "unclean.leader.election.enable", "false", "a broker that lacks records may lead");
+        require(faults, "unclean.leader.election.enable", "false", "lets a broker lead that lacks records");
         return faults;
     }
 
     /** Services that speak Kafka's protocol may lack a setting. */
-    private void require(List<String> faults, String name, String safe, String effect) {
+    private void require(List<Fault> faults, String name, String safe, String effect) {
         String value = config.getOrDefault(name, safe);
         if (!value.equals(safe)) {
-            faults.add("with " + name + "=" + value + " " + effect + " (set it to " + safe + ")");
+            faults.add(new Fault(name + "=" + value + " " + effect, "set it to " + safe));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.ibid.cluster.KafkaErrors.await;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaErrors;
 import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.control.TopicSettings.Fault;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.security.SecureRandom;
@@ -15,19 +16,21 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -111,9 +114,9 @@ public final class Topics implements AutoCloseable {
      */
     public List<String> requireSafe(String topic) {
         try {
-            TopicSettings settings = settingsOnceVisible(topic);
-            List<String> faults = new ArrayList<>(settings.faults());
-            List<String> risks = settings.replicationFaults();
+            TopicSettings settings = onceVisible(() -> settings(topic));
+            List<Fault> faults = new ArrayList<>(settings.faults());
+            List<Fault> risks = settings.replicationFaults();
             if (!risks.isEmpty()
                     && (settings.replicas() > 1
                             || await(admin.describeCluster().nodes()).size() > 1)) {
@@ -122,49 +125,51 @@ public final class Topics implements AutoCloseable {
             if (!faults.isEmpty()) {
                 throw new IbidException(
                         ErrorCode.VALIDATION,
-                        "the settings of the Kafka topic " + topic + " could lose data: " + String.join("; ", faults));
+                        "the settings of the Kafka topic " + topic + " could lose data: "
+                                + faults.stream().map(Fault::toString).collect(Collectors.joining("; ")));
             }
-            return risks;
+            return risks.stream().map(Fault::risk).toList();
+        } catch (UnknownTopicOrPartitionException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the Kafka topic " + topic + " is missing; restore its database from a backup",
+                    e);
         } catch (KafkaException e) {
             throw KafkaErrors.unavailable("read the settings of the topic " + topic, e);
         }
     }
 
-    private TopicSettings settingsOnceVisible(String topic) {
-        long deadline = System.nanoTime() + PROPAGATION.toNanos();
-        Optional<TopicSettings> settings = settings(topic);
-        while (settings.isEmpty() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(PROPAGATION_POLL.toNanos());
-            settings = settings(topic);
+    private TopicSettings settings(String topic) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        List<TopicPartitionInfo> partitions =
+                only(admin.describeTopics(List.of(topic)).allTopicNames()).partitions();
+        Map<String, String> config = new HashMap<>();
+        for (ConfigEntry entry :
+                only(admin.describeConfigs(List.of(resource)).all()).entries()) {
+            if (entry.value() != null) {
+                config.put(entry.name(), entry.value());
+            }
         }
-        return settings.orElseThrow(() -> new IbidException(
-                ErrorCode.STORE_CORRUPT,
-                "the Kafka topic " + topic + " is missing; drop its database, and restore a backup"));
+        return new TopicSettings(
+                partitions.size(), partitions.getFirst().replicas().size(), config);
     }
 
-    private Optional<TopicSettings> settings(String topic) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try {
-            TopicDescription description = await(
-                            admin.describeTopics(List.of(topic)).allTopicNames())
-                    .values()
-                    .iterator()
-                    .next();
-            Map<String, String> config = new HashMap<>();
-            for (ConfigEntry entry : await(
-                            admin.describeConfigs(List.of(resource)).all())
-                    .values()
-                    .iterator()
-                    .next()
-                    .entries()) {
-                if (entry.value() != null) {
-                    config.put(entry.name(), entry.value());
+    private static <T> T only(Future<? extends Map<?, T>> results) {
+        return await(results).values().iterator().next();
+    }
+
+    /** Repeats a call while it reaches a broker that has not heard of the topic yet. */
+    private static <T> T onceVisible(Supplier<T> call) {
+        long deadlineNs = System.nanoTime() + PROPAGATION.toNanos();
+        while (true) {
+            try {
+                return call.get();
+            } catch (UnknownTopicOrPartitionException e) {
+                if (System.nanoTime() - deadlineNs > 0) {
+                    throw e;
                 }
+                LockSupport.parkNanos(PROPAGATION_POLL.toNanos());
             }
-            int replicas = description.partitions().getFirst().replicas().size();
-            return Optional.of(new TopicSettings(description.partitions().size(), replicas, config));
-        } catch (UnknownTopicOrPartitionException e) {
-            return Optional.empty();
         }
     }
 
@@ -173,8 +178,8 @@ public final class Topics implements AutoCloseable {
         TopicPartition partition = new TopicPartition(topic, 0);
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(Math.toIntExact(timeout.toMillis()));
         try {
-            return await(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
-                            .partitionResult(partition))
+            return onceVisible(() -> only(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
+                            .all()))
                     .offset();
         } catch (KafkaException e) {
             throw KafkaErrors.unavailable("read the Kafka topic " + topic, e);

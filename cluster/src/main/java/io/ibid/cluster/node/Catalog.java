@@ -60,7 +60,7 @@ final class Catalog implements Agreement {
                 || state.droppedTopics().contains(database.topic());
     }
 
-    /** Each server then deletes its replica and the topic. */
+    /** Each server then deletes its replica. */
     void drop(Create database) {
         log.append(new Drop(database.topic()), "drop the database " + database.id());
     }
@@ -71,9 +71,9 @@ final class Catalog implements Agreement {
         return current == null ? null : ApiKey.ofHash(current.hash().bytes());
     }
 
-    /** Sets the first operator key, and returns whether this one is it. */
+    /** Sets the operator key unless there is one, and returns whether this is now the key. */
     boolean proposeOperatorKey(ApiKey key) {
-        return state().operatorKey() == null && has(appendOperatorKey(0, key), key);
+        return has(state().operatorKey() == null ? appendOperatorKey(0, key) : state(), key);
     }
 
     void replaceOperatorKey(ApiKey key) {

@@ -47,7 +47,9 @@ final class ClusterHealth {
             topics.endOffset(topics.control(), PROBE_TIMEOUT);
             kafkaResponds(null);
         } catch (IbidException e) {
-            kafkaResponds(e.getMessage());
+            if (!Thread.currentThread().isInterrupted()) {
+                kafkaResponds(e.getMessage());
+            }
         }
     }
 
@@ -69,8 +71,8 @@ final class ClusterHealth {
             try {
                 List<String> risks = topics.requireSafe(topic);
                 if (!risks.isEmpty()) {
-                    found.add("Kafka has only one broker, so losing its disk loses acknowledged writes: "
-                            + String.join("; ", risks) + ". Use three brokers in production");
+                    found.add("Kafka has only one broker, so losing its disk loses data: " + String.join("; ", risks)
+                            + ". Use three brokers in production");
                 }
             } catch (IbidException e) {
                 if (e.code() == ErrorCode.CLUSTER_UNAVAILABLE) {

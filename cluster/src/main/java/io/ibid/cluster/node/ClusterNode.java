@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,6 +188,9 @@ public final class ClusterNode implements Cluster, AutoCloseable {
             }
         }
         catalog.drop(database);
+        joined().status.awaitGone(joined().membership.servers(), database.topic());
+        // Without its topic, a leader that missed the drop can acknowledge nothing.
+        DroppedDatabases.purge(connection, Set.of(database.topic()));
         return true;
     }
 

@@ -9,9 +9,13 @@ import io.ibid.server.auth.ApiKeyFile;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The cluster, as the folder of a single server that joins it sees it. */
 record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinTarget.class);
+
     @Override
     public @Nullable String topicOf(String databaseId) {
         Create database = catalog.state().database(databaseId);
@@ -34,8 +38,9 @@ record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
     @Override
     public boolean publish(String databaseId, String topic, Path folder) {
         ApiKey saved = new ApiKeyFile(folder).read();
-        if (saved != null) {
-            catalog.proposeOperatorKey(saved);
+        if (saved != null && !catalog.proposeOperatorKey(saved)) {
+            LOG.warn(
+                    "The cluster has an operator key, so the one that was generated for {} is no longer valid", folder);
         }
         return catalog.publish(new Create(databaseId, topic, ReplicaFolder.keyFiles(folder, databaseId)));
     }

@@ -14,13 +14,13 @@ import io.ibid.core.error.IbidException;
 import io.ibid.server.cluster.Member;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +35,11 @@ final class LocalReplicas implements Membership.Replicas {
     private final ClusterObjects objects;
     private final ClusterMeters meters;
     private final Member server;
+    private final DataFolder data;
+    private final DroppedDatabases remains;
 
     /** By topic. */
     private final Map<String, ReplicaSlot> slots = new ConcurrentHashMap<>();
-    /** The dropped topics whose remains this server has deleted. */
-    private final Set<String> purged = new HashSet<>();
 
     private volatile boolean leaving;
 
@@ -50,7 +50,8 @@ final class LocalReplicas implements Membership.Replicas {
         this.objects = connection.objects();
         this.meters = meters;
         this.server = server;
-        slots(); // Startup has made their folders, so a drop from now on must find their slots.
+        this.data = new DataFolder(options);
+        this.remains = new DroppedDatabases(data, connection);
     }
 
     ReplicaSlot slot(Create database) {
@@ -60,6 +61,13 @@ final class LocalReplicas implements Membership.Replicas {
     /** Those of the cluster's databases, in the order of their creation. */
     List<ReplicaSlot> slots() {
         return catalog.state().databases().stream().map(this::slot).toList();
+    }
+
+    /** Also those of dropped databases whose folders this server has yet to delete. */
+    List<ReplicaSlot> allSlots() {
+        return Stream.concat(slots().stream(), slots.values().stream())
+                .distinct()
+                .toList();
     }
 
     @Override
@@ -99,7 +107,12 @@ final class LocalReplicas implements Membership.Replicas {
     void reconcile() {
         List<ReplicaSlot> live = slots();
         Set<String> dropped = catalog.state().droppedTopics();
-        dropped.forEach(this::discard);
+        List<ReplicaSlot> obsolete = slots.values().stream()
+                .filter(slot -> dropped.contains(slot.database().topic()))
+                .toList();
+        obsolete.forEach(this::closeDropped);
+        remains.cleanUp(dropped);
+        obsolete.forEach(slot -> slots.remove(slot.database().topic()));
         for (ReplicaSlot slot : live) {
             ReplicaStatus status = slot.status();
             if (slot.open() != null && status.state() == ReplicaStatus.State.FAILED) {
@@ -111,7 +124,6 @@ final class LocalReplicas implements Membership.Replicas {
                 open(slot);
             }
         }
-        dropped.stream().filter(topic -> !purged.contains(topic)).forEach(this::purge);
     }
 
     private void open(ReplicaSlot slot) {
@@ -119,7 +131,7 @@ final class LocalReplicas implements Membership.Replicas {
         meters.add(slot);
         try {
             topics.requireSafe(database.topic());
-            new DataFolder(options).prepare(database);
+            data.prepare(database);
             openReplica(slot);
         } catch (IbidException e) {
             if (e.code() == ErrorCode.CLUSTER_UNAVAILABLE) {
@@ -153,31 +165,16 @@ final class LocalReplicas implements Membership.Replicas {
         slot.opened(replica, shared);
     }
 
-    private void discard(String topic) {
-        ReplicaSlot slot = slots.remove(topic);
-        if (slot == null) {
-            return;
-        }
-        String id = slot.database().id();
+    private void closeDropped(ReplicaSlot slot) {
         meters.remove(slot);
         try {
             slot.close("the database was dropped");
-            new DataFolder(options).delete(Set.of(topic));
         } catch (IbidException e) {
-            LOG.error("Cannot delete the replica of the dropped database {}: {}", id, e.getMessage());
+            LOG.error(
+                    "Cannot close the dropped database {} cleanly: {}",
+                    slot.database().id(),
+                    e.getMessage());
         }
-    }
-
-    /** Every server does this after it has closed its replica, whose last records may have made the brokers create the topic again. */
-    private void purge(String topic) {
-        try {
-            topics.delete(List.of(topic));
-            objects.drop(topic);
-        } catch (IbidException e) {
-            LOG.warn(
-                    "Cannot delete what is left of a dropped database; the next start tries again: {}", e.getMessage());
-        }
-        purged.add(topic);
     }
 
     /** Call it after the last {@link #reconcile}. */

@@ -26,8 +26,8 @@ final class Participation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
 
     private static final long RECONCILE_SECONDS = 1;
-    private static final long CHECK_KAFKA_SECONDS = 5;
-    private static final long CHECK_SETUP_SECONDS = 60;
+    private static final long CHECK_CONTACT_SECONDS = 5;
+    private static final long CHECK_TOPICS_SECONDS = 60;
 
     final LocalReplicas replicas;
     final Membership membership;
@@ -58,9 +58,13 @@ final class Participation implements AutoCloseable {
         meters.add(() -> membership.servers().size(), health);
         health.checkTopics();
         connection.log().onChange(this::reconcileSoon);
+        AddressCheck addresses = new AddressCheck(servers -> status.ask(servers, false));
         repeat(reconciler, 0, RECONCILE_SECONDS, this::reconcile);
-        repeat(checker, CHECK_KAFKA_SECONDS, CHECK_KAFKA_SECONDS, health::checkKafka);
-        repeat(checker, CHECK_SETUP_SECONDS, CHECK_SETUP_SECONDS, health::checkTopics);
+        repeat(checker, CHECK_CONTACT_SECONDS, CHECK_CONTACT_SECONDS, () -> {
+            health.checkKafka();
+            addresses.run(membership.servers()).forEach(warning -> LOG.warn("{}", warning));
+        });
+        repeat(checker, CHECK_TOPICS_SECONDS, CHECK_TOPICS_SECONDS, health::checkTopics);
     }
 
     private static ScheduledExecutorService thread(String name) {

@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Asks the servers of the cluster for their {@link ReplicaReport}, and responds when they ask. Thread-safe. */
 final class StatusRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration GONE_POLL = Duration.ofMillis(50);
 
     private final Member self;
     private final LocalReplicas replicas;
@@ -39,6 +42,17 @@ final class StatusRequests {
         return requests.stream().map(CompletableFuture::join).toList();
     }
 
+    /** Waits a limited time until no server that responds has a replica of this topic. */
+    void awaitGone(List<ServerInfo> servers, String topic) {
+        long deadlineNs = System.nanoTime() + GONE_TIMEOUT.toNanos();
+        while (ask(servers, false).stream()
+                        .anyMatch(response -> response.replicas().indexOf(topic) >= 0)
+                && System.nanoTime() - deadlineNs < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(GONE_POLL.toNanos());
+        }
+    }
+
     private Response ask(ServerInfo server, boolean hashes) {
         if (server.address().equals(self.address())) {
             return new Response(server, report(hashes), null);
@@ -57,11 +71,11 @@ final class StatusRequests {
     /** This server's own report. */
     Value.Struct report(boolean hashes) {
         if (!hashes) {
-            return ReplicaReport.of(replicas.slots(), false);
+            return ReplicaReport.of(replicas.allSlots(), false);
         }
         hashing.lock();
         try {
-            return ReplicaReport.of(replicas.slots(), true);
+            return ReplicaReport.of(replicas.allSlots(), true);
         } finally {
             hashing.unlock();
         }

@@ -22,8 +22,7 @@ class TopicSettingsTest {
         TopicSettings single = TopicSettings.forNewTopic(1);
 
         assertThat(single.faults()).isEmpty();
-        assertThat(String.join(" ", single.replicationFaults()))
-                .contains("replication.factor=1", "min.insync.replicas=1");
+        assertThat(single.replicationFaults().toString()).contains("replication.factor=1", "min.insync.replicas=1");
         assertThat(single.config()).containsEntry("flush.messages", "1");
     }
 
@@ -51,11 +50,15 @@ class TopicSettingsTest {
 
     @Test
     void a_second_partition_is_a_fault() {
-        assertThat(new TopicSettings(2, 3, Map.of()).faults()).containsExactly("it has 2 partitions instead of one");
+        assertThat(new TopicSettings(2, 3, Map.of()).faults())
+                .singleElement()
+                .asString()
+                .startsWith("it has 2 partitions instead of one");
     }
 
     private static List<String> all(TopicSettings settings) {
         return Stream.concat(settings.faults().stream(), settings.replicationFaults().stream())
+                .map(Object::toString)
                 .toList();
     }
 }

@@ -1,0 +1,43 @@
+package io.ibid.cluster.node;
+
+import io.ibid.cluster.node.ClusterReport.Response;
+import io.ibid.cluster.placement.ServerInfo;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Tries each new server until it has responded once. One that stays in the group and never responds has a wrong address. One thread. */
+final class AddressCheck {
+    /** A server that has died leaves the group sooner. */
+    private static final int FAILURES_TO_WARN = 3;
+
+    private static final int REACHED = -1;
+
+    private final Function<List<ServerInfo>, List<Response>> ask;
+    private final Map<ServerInfo, Integer> failures = new HashMap<>();
+
+    AddressCheck(Function<List<ServerInfo>, List<Response>> ask) {
+        this.ask = ask;
+    }
+
+    /** Returns the new warnings, at most one for each server ever. */
+    List<String> run(List<ServerInfo> servers) {
+        failures.keySet().retainAll(servers);
+        List<ServerInfo> unreached = servers.stream()
+                .filter(server -> failures.getOrDefault(server, 0) != REACHED)
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        for (Response response : ask.apply(unreached)) {
+            if (response.error() == null) {
+                failures.put(response.server(), REACHED);
+            } else if (failures.merge(response.server(), 1, Integer::sum) == FAILURES_TO_WARN) {
+                warnings.add(
+                        "Requests cannot be forwarded to " + response.server().url() + ": " + response.error()
+                                + ". Check its --cluster-address, and any firewall");
+            }
+        }
+        return warnings;
+    }
+}
