@@ -57,6 +57,8 @@ public final class Replication {
     private long contactAtMs;
     /** The id of this replica's latest CLAIM, until it has sent the CLAIM that resigns it; else 0. */
     private long unresigned;
+    /** The id of the CLAIM under which this replica has last led; 0 once it has resigned. */
+    private long lastLed;
 
     /**
      * @param address where other servers reach this one
@@ -162,8 +164,11 @@ public final class Replication {
         if (term != null && term.claim() == position.claim()) {
             term.proposals().accepted(position.sequence());
         } else if (term != null) {
-            isCandidate = false;
             term.end("another server has taken over in term " + position.term());
+        }
+        // This also holds if the term has timed out first, as after a long pause: claiming again would depose the successor.
+        if (lastLed != 0 && position.claim() != lastLed && position.claim() != unresigned) {
+            resign();
         }
     }
 
@@ -184,6 +189,7 @@ public final class Replication {
             term.applied();
         } else if (phase instanceof Phase.Claiming(LogRecord.Claim claim, long sentAtMs)) {
             if (position.claim() == claim.id()) {
+                lastLed = claim.id();
                 phase = new Phase.Leading(new Term(position, attached.store(), new Proposals(claim.id(), log, clock)));
             } else if (position.claim() != claim.replaces()) {
                 phase = Phase.FOLLOWING;
@@ -246,6 +252,7 @@ public final class Replication {
     /** Stops claiming. A term goes on until {@link #stepDown}, so that running statements can finish. */
     public void resign() {
         isCandidate = false;
+        lastLed = 0;
         if (phase instanceof Phase.Claiming) {
             phase = Phase.FOLLOWING;
         }

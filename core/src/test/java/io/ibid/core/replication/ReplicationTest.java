@@ -92,6 +92,31 @@ class ReplicationTest {
     }
 
     @Test
+    void a_leader_that_has_timed_out_claims_again_unless_it_has_a_successor() {
+        timeOut(a.lead());
+        a.read();
+        assertThat(a.protocol.term().number()).isEqualTo(2);
+
+        Term second = a.protocol.term();
+        Term successor = b.lead();
+        timeOut(second);
+        a.read();
+        a.protocol.tick();
+        b.read();
+        assertThat(a.protocol.isCandidate()).isFalse();
+        assertThat(successor.endReason()).isNull();
+    }
+
+    private void timeOut(Term term) {
+        term.passesBarrier(term.mark());
+        nowMs += 10_000;
+        a.protocol.tick();
+        assertThat(term.endReason()).contains("confirmed nothing for 10000 ms");
+        a.protocol.stepDown();
+        a.protocol.tick();
+    }
+
+    @Test
     void a_claim_that_arrives_after_the_claimant_has_resigned_is_withdrawn() {
         a.protocol.lead();
         a.protocol.tick();
