@@ -35,8 +35,11 @@ import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +80,56 @@ class ReplicaTest {
         }
         assertThat(Inspection.run(TestReplica.options(data.resolve("a")))).isEmpty();
         assertThat(Inspection.run(TestReplica.options(data.resolve("b")))).isEmpty();
+    }
+
+    @Test
+    void writers_that_race_with_takeovers_learn_the_truth_or_that_it_is_unknown() {
+        Map<String, String> outcomes = new ConcurrentHashMap<>();
+        try (TestReplica a = open("a");
+                TestReplica b = open("b")) {
+            OpenDatabase database = a.lead();
+            for (int round = 0; round < 10; round++) {
+                OpenDatabase leading = database;
+                int before = outcomes.size();
+                List<Thread> writers = Stream.of("p", "q", "r", "s")
+                        .map(name -> name + before)
+                        .map(prefix -> Thread.ofPlatform().start(() -> insertUntilFailure(leading, prefix, outcomes)))
+                        .toList();
+                TestReplica deposed = round % 2 == 0 ? a : b;
+                TestReplica next = round % 2 == 0 ? b : a;
+                next.await(() -> outcomes.size() > before + 20);
+                database = next.lead();
+                writers.forEach(Replica::join);
+                deposed.await(FOLLOWING);
+            }
+            for (Map.Entry<String, String> write : outcomes.entrySet()) {
+                int stored = run(database, "SELECT _id FROM things WHERE _id = '" + write.getKey() + "'")
+                        .size();
+                switch (write.getValue()) {
+                    case "acknowledged" ->
+                        assertThat(stored).as(write.toString()).isOne();
+                    case "cluster/unavailable" ->
+                        assertThat(stored).as(write.toString()).isZero();
+                    default -> assertThat(write.getValue()).isIn("cluster/outcome-unknown", "store/closed");
+                }
+            }
+            a.await(() -> a.hash().equals(b.hash()));
+        }
+        assertThat(Inspection.run(TestReplica.options(data.resolve("a")))).isEmpty();
+    }
+
+    private static void insertUntilFailure(OpenDatabase database, String prefix, Map<String, String> outcomes) {
+        for (int i = 0; ; i++) {
+            try {
+                insert(database, prefix + "-" + i);
+                outcomes.put(prefix + "-" + i, "acknowledged");
+            } catch (RuntimeException e) {
+                outcomes.put(
+                        prefix + "-" + i,
+                        e instanceof IbidException known ? known.code().text() : e.toString());
+                return;
+            }
+        }
     }
 
     @Test

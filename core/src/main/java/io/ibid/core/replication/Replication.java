@@ -166,7 +166,8 @@ public final class Replication {
         } else if (term != null) {
             term.end("another server has taken over in term " + position.term());
         }
-        // This also holds if the term has timed out first, as after a long pause: claiming again would depose the successor.
+        // This also holds if the term has timed out first, as after a long pause: claiming again would depose the
+        // successor.
         if (lastLed != 0 && position.claim() != lastLed && position.claim() != unresigned) {
             resign();
         }
