@@ -42,6 +42,7 @@ class MainTest {
                         "dql",
                         "example",
                         "export",
+                        "feeds",
                         "import",
                         "install",
                         "kafka",

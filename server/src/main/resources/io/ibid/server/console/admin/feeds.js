@@ -133,7 +133,7 @@ export function Feeds() {
     { title: 'Documents', class: 'mono', cell: ({ collection, condition }) => (condition ? `${collection} WHERE ${condition}` : (collection ?? 'all')) },
     { title: 'Sink', class: 'muted', cell: ({ sink }) => sink.origin ?? `topic ${sink.topic}` },
     { title: 'State', cell: (feed) => html`<${State} feed=${feed} />` },
-    { title: 'Lag', class: 'muted', cell: lag },
+    { title: 'Lag', class: 'muted nowrap', cell: lag },
     { title: 'Delivered', class: 'number', cell: ({ deliveredEvents }) => formatCount(deliveredEvents) },
     { title: 'Dropped', class: 'number', cell: ({ droppedEvents }) => formatCount(droppedEvents) },
     { title: 'Actions', class: 'actions', cell: actions },
