@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A real S3 server on loopback, with one bucket and one user. */
-final class SeaweedFs implements AutoCloseable {
+public final class SeaweedFs implements AutoCloseable {
     static final String BUCKET = "ibid";
     static final String REGION = "us-east-1";
     static final String ACCESS_KEY = "tester";
@@ -44,7 +44,7 @@ final class SeaweedFs implements AutoCloseable {
     }
 
     /** Tries again if the server exits, because another process may take one of its ports first. */
-    static SeaweedFs start(Path folder) throws IOException, InterruptedException {
+    public static SeaweedFs start(Path folder) throws IOException, InterruptedException {
         Path weed = Programs.require("weed");
         for (int attempt = 1; ; attempt++) {
             Path home = Files.createDirectories(folder.resolve("seaweedfs-" + attempt));
@@ -141,6 +141,16 @@ final class SeaweedFs implements AutoCloseable {
 
     String endpoint() {
         return endpoint;
+    }
+
+    /** The options with which {@code serve} uses the bucket. */
+    public List<String> serveOptions() {
+        return List.of(
+                "--object-store=s3://" + BUCKET + "/cluster",
+                "--s3-endpoint=" + endpoint,
+                "--s3-region=" + REGION,
+                "--s3-access-key=" + ACCESS_KEY,
+                "--s3-secret-key=" + SECRET_KEY);
     }
 
     S3Store open(String prefix, String secretKey) {

@@ -60,7 +60,7 @@ final class Checkpoints {
     }
 
     private Optional<CheckpointName> nameOf(String file) {
-        return CheckpointName.parse(file.substring(prefix.length()));
+        return file.startsWith(prefix) ? CheckpointName.parse(file.substring(prefix.length())) : Optional.empty();
     }
 
     /**

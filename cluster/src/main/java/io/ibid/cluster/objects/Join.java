@@ -69,7 +69,7 @@ public final class Join {
         try {
             join(folders);
         } catch (IbidException e) {
-            if (e.code() == ErrorCode.IO_ALREADY_EXISTS) {
+            if (e.code() == ErrorCode.IO_ALREADY_EXISTS || e.code() == ErrorCode.VALIDATION) {
                 // Once the main database has joined, only their progress files say that the others are to follow.
                 boolean hasBegun = !ReplicaFolder.isStandalone(mainFolder);
                 folders.stream()

@@ -31,7 +31,7 @@ final class SharedAttachments {
     /** Earlier than the term of every leader. */
     static final long IMPORT_TERM = 0;
 
-    private static final Pattern UPLOAD_NAME = Pattern.compile("([A-Za-z0-9_-]+)/(\\d{1,18})-(\\d{1,18})");
+    private static final Pattern UPLOAD_NAME = Pattern.compile(".*/attachments/([A-Za-z0-9_-]+)/(\\d{1,18})-(\\d{1,18})");
     private static final int BLOCK_BYTES = 64 << 10;
 
     private final SharedStore store;
@@ -143,7 +143,7 @@ final class SharedAttachments {
      */
     void collectGarbage(Snapshot confirmed, long term, Releases releases) {
         store.files().deleteIf(prefix, upload -> {
-            Matcher name = UPLOAD_NAME.matcher(upload.substring(prefix.length()));
+            Matcher name = UPLOAD_NAME.matcher(upload);
             AttachmentId id = name.matches() ? AttachmentId.parse(name.group(1)) : null;
             if (id == null || BlobTable.isWhole(confirmed, id)) {
                 return false;

@@ -131,6 +131,15 @@ class CheckpointsTest {
     }
 
     @Test
+    void aFileOfAnotherProgramIsLeftAlone() throws IOException {
+        Path foreign = Files.createFile(folderOf(write(1)).resolveSibling(".DS_Store"));
+        write(2);
+
+        assertThat(checkpoints.prune()).hasValue(1);
+        assertThat(foreign).exists();
+    }
+
+    @Test
     void aCheckpointOfANewerVersionIsNeitherLoadedNorDeleted() {
         write(1);
         CheckpointName newer = CheckpointName.create(2);

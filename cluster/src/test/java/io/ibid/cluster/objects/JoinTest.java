@@ -173,6 +173,7 @@ class JoinTest {
         assertThatThrownBy(() -> Join.run(main, cluster.objects(null), cluster))
                 .hasMessageContaining("add --object-store");
 
+        assertThat(cluster.createdTopics).isEmpty();
         assertThat(cluster.topicOf("main")).isNull();
         assertStillSingle();
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The responses that a healthy server does not give. {@code SeaweedFsTest} in {@code cli} has a real server. */
 @Tag("slow")
-class S3StoreTest {
+public class S3StoreTest {
     private record Reply(int status, String body) {}
 
     private final Queue<Reply> replies = new ConcurrentLinkedQueue<>();
@@ -34,7 +34,7 @@ class S3StoreTest {
     private S3Store store;
 
     @BeforeEach
-    void start() throws IOException {
+    public void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
@@ -54,7 +54,7 @@ class S3StoreTest {
     }
 
     @AfterEach
-    void stop() {
+    public void stop() {
         store.close();
         server.stop(0);
     }
@@ -95,7 +95,7 @@ class S3StoreTest {
     }
 
     @Test
-    void aListingFollowsItsContinuationToken() {
+    public void aListingFollowsItsContinuationToken() {
         reply(
                 200,
                 "<ListBucketResult><Contents><Key>ibid/d/a</Key></Contents>"
@@ -117,7 +117,7 @@ class S3StoreTest {
     }
 
     @Test
-    void aServerThatStopsReadingFailsTheWrite() throws IOException {
+    public void aServerThatStopsReadingFailsTheWrite() throws IOException {
         try (Tuning.Scope scope = Tuning.production().with(S3_REQUEST_MS, 200).install();
                 ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 S3Store stalled = at(silent.getLocalPort())) {
