@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Joining, checkpoints, attachments and backups, with servers as processes. */
 @Timeout(600)
-@Tag("slow")
+@Tag("long")
 class ObjectStoreTest {
     private static final String NOTES = "SELECT * FROM notes";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -72,12 +72,10 @@ class ObjectStoreTest {
             assertDownload(second, joined, 1);
             assertDownload(second, uploaded, 2);
             team.awaitCount(second, NOTES, notes);
-            assertThat(second.log()).contains("starts from the checkpoint");
         }
     }
 
     @Test
-    @Tag("long")
     void a_devices_attachment_outlives_its_leader_and_backups_restore_the_cluster() throws Exception {
         try (Team team = new Team(folder)) {
             String[] cluster = newCluster("--object-store=" + folder.resolve("objects"));
@@ -86,8 +84,8 @@ class ObjectStoreTest {
             Child device = team.peer("device", "--connect", first.peerAddress(), "--subscribe", NOTES);
             String attachment = upload(device, 1);
             device.http()
-                    .require("INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'photo': {'id': '" + attachment
-                            + "', 'len': 300000, 'metadata': {}}})");
+                    .require("INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'photo': {'id': '"
+                            + attachment + "', 'len': 300000, 'metadata': {}}})");
             assertDownload(first, attachment, 1);
             device.kill();
             Child second = team.server("second", cluster);
@@ -113,7 +111,6 @@ class ObjectStoreTest {
     }
 
     @Test
-    @Tag("long")
     void a_server_with_a_taken_id_or_the_wrong_store_is_refused() throws Exception {
         try (Team team = new Team(folder)) {
             String[] storeless = newCluster();

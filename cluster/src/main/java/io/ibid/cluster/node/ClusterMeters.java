@@ -2,6 +2,7 @@ package io.ibid.cluster.node;
 
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.cluster.replica.ReplicaStatus.State;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,7 +41,17 @@ final class ClusterMeters implements MeterBinder {
                         gauge(slot, "leader", "1 if this server leads the database.", is(State.LEADING)),
                         gauge(slot, "term", "The offset of the latest leader's claim.", ReplicaStatus::term),
                         gauge(slot, "lag.records", "Records that the replica has yet to apply.", ReplicaStatus::lag),
-                        gauge(slot, "replica.failed", "1 if the replica has failed.", is(State.FAILED))));
+                        gauge(slot, "replica.failed", "1 if the replica has failed.", is(State.FAILED)),
+                        FunctionCounter.builder(
+                                        "ibid.cluster.object.store.failures", slot, ClusterMeters::objectFailures)
+                                .description("Checkpoints and downloads of attachments that have failed.")
+                                .tag("database", slot.database().id())
+                                .register(meters)));
+    }
+
+    private static double objectFailures(ReplicaSlot slot) {
+        ReplicaSlot.Open open = slot.open();
+        return open == null ? 0 : (double) open.objects().failures();
     }
 
     void remove(ReplicaSlot slot) {

@@ -64,6 +64,11 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         return databaseId;
     }
 
+    /** How often a checkpoint, with its trimming, or the download of attachments has failed in the background. */
+    public long failures() {
+        return tasks.stream().mapToLong(PeriodicTask::failures).sum();
+    }
+
     @Override
     public Blobs blobs(long term, Blobs local) {
         return new SharedBlobs(attachments, local, term);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ final class PeriodicTask implements AutoCloseable {
     private long notBeforeNanos = System.nanoTime();
     private Duration backoff = FIRST_BACKOFF;
     private volatile boolean closed;
+    private final AtomicLong failures = new AtomicLong();
 
     /** @param description completes "Cannot ..." */
     PeriodicTask(ScheduledExecutorService executor, String description, Runnable task) {
@@ -54,14 +56,20 @@ final class PeriodicTask implements AutoCloseable {
             if (closed || e.code() == ErrorCode.STORE_CLOSED) {
                 LOG.debug("Cannot {}: {}", description, e.getMessage());
             } else {
+                failures.incrementAndGet();
                 LOG.warn("Cannot {}, and will try again: {}", description, e.getMessage());
             }
         } catch (RuntimeException | OutOfMemoryError e) {
+            failures.incrementAndGet();
             LOG.error("Cannot {}, and will try again", description, e);
         }
         Duration pause = backoff;
         backoff = Duration.ofMillis(Math.min(2 * pause.toMillis(), MAX_BACKOFF.toMillis()));
         return pause;
+    }
+
+    long failures() {
+        return failures.get();
     }
 
     /** Interrupts the task, and waits until it has ended. */

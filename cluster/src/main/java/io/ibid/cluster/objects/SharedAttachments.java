@@ -31,7 +31,8 @@ final class SharedAttachments {
     /** Earlier than the term of every leader. */
     static final long IMPORT_TERM = 0;
 
-    private static final Pattern UPLOAD_NAME = Pattern.compile(".*/attachments/([A-Za-z0-9_-]+)/(\\d{1,18})-(\\d{1,18})");
+    private static final Pattern UPLOAD_NAME =
+            Pattern.compile(".*/attachments/([A-Za-z0-9_-]+)/(\\d{1,18})-(\\d{1,18})");
     private static final int BLOCK_BYTES = 64 << 10;
 
     private final SharedStore store;

@@ -90,16 +90,16 @@ class DatabaseObjectsTest {
     }
 
     @Test
-    void anAttachmentIsAcknowledgedOnlyOnceTheObjectStoreHasIt() throws IOException {
+    void withoutItsObjectStoreALeaderTakesDocumentsButNoLargeAttachment() throws IOException {
         Replicas.Server storeless = cluster.start("storeless", "shop", cluster.objects(null));
         OpenDatabase without = storeless.lead();
         assertThatThrownBy(() -> attach(without)).hasMessageContaining("--object-store");
         storeless.close();
 
         Replicas.Server leader = cluster.start("leader", "shop", cluster.objects(RARELY));
-        leader.objects.close();
-        OpenDatabase database = leader.lead();
         Files.move(folder.resolve("objects"), folder.resolve("unmounted"));
+        OpenDatabase database = leader.lead();
+        await("a failed checkpoint", () -> leader.objects.failures() > 0);
         assertThatThrownBy(() -> attach(database)).hasMessageContaining("is not this cluster's");
         assertThat(database.attachments().totals().count()).isZero();
         insert(database);
