@@ -64,6 +64,7 @@ class FailoverTest {
                 "--subscribe=SELECT * FROM catalog");
         workloads = new Workloads(cluster, kafka.bootstrap(), device);
         recover();
+        report("under load");
     }
 
     @AfterEach
@@ -90,8 +91,17 @@ class FailoverTest {
         assertThat(bytesReceivedByDevice() - before).as("bytes for resuming").isLessThan(download / 2);
 
         pause(cluster.awaitLeader(Register.DATABASE));
-        pause(kafka.brokers().getFirst());
-        killKafka();
+
+        Broker dead = kafka.brokers().getFirst();
+        dead.kill();
+        timeToWrite("SIGKILL of " + dead);
+        List<Broker> others = kafka.brokers().subList(1, 3);
+        others.forEach(Broker::pause);
+        awaitRefusals();
+        others.forEach(Broker::resume);
+        dead.start();
+        timeToWrite("the return of Kafka");
+        recover();
         check();
     }
 
@@ -138,6 +148,12 @@ class FailoverTest {
         leader.start();
         recover();
 
+        kafka.kill();
+        awaitRefusals();
+        kafka.start();
+        timeToWrite("the restart of all brokers");
+        recover();
+
         report("SIGKILL of all brokers and servers");
         cluster.servers().forEach(IbidProcess::kill);
         kafka.kill();
@@ -178,10 +194,9 @@ class FailoverTest {
         recover();
     }
 
-    /** Without Kafka no server acknowledges a write, and the device keeps its own. Nobody restarts the servers. */
-    private void killKafka() {
-        report("SIGKILL of all brokers");
-        kafka.kill();
+    /** Without Kafka no server acknowledges a write, and the device keeps its own. */
+    private void awaitRefusals() {
+        report("Kafka is down");
         for (IbidProcess server : cluster.servers()) {
             String write = "INSERT INTO probes DOCUMENTS ({'kafka': 'down'})";
             cluster.await("a 503 from " + server, () -> server.execute(write), reply -> {
@@ -190,9 +205,6 @@ class FailoverTest {
             });
         }
         workloads.awaitIncrementsOnDevice(5);
-        kafka.start();
-        timeToWrite("the return of Kafka");
-        recover();
     }
 
     /** The time until all databases take writes. */
