@@ -34,7 +34,9 @@ public final class ClusterDemo {
     private static final int CLIENTS_PER_SERVER = 2;
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final int STEADY_SECONDS = 3;
+    private static final int WARM_UP_WRITES = 50;
     private static final int BAR_CELLS = 30;
+    private static final int HASH_DIGITS = 16;
     private static final double WRITES_PER_SECOND_MAX = SERVERS * CLIENTS_PER_SERVER * 1000.0 / PAUSE.toMillis();
 
     private final String apiKey = UUID.randomUUID().toString();
@@ -110,6 +112,9 @@ public final class ClusterDemo {
             for (int i = 0; i < CLIENTS_PER_SERVER; i++) {
                 clients.start(cluster.servers(), PAUSE, increments::write);
             }
+            // The first requests load classes and open connections, which takes seconds on a small machine.
+            acknowledged = cluster.await(
+                    "the first writes", () -> increments.count(Outcome.ACKNOWLEDGED), count -> count >= WARM_UP_WRITES);
             watch(STEADY_SECONDS);
             say("  kill -9 " + leader.pid() + " (" + leader + ")");
             leader.kill();
@@ -164,7 +169,7 @@ public final class ClusterDemo {
                     Value.of(replica.server()),
                     Value.of(replica.role()),
                     Value.of(replica.lag()),
-                    Value.of(replica.hash())));
+                    Value.of(replica.hash().substring(0, HASH_DIGITS))));
         }
         replicas.print(out, Console.columns());
         say("No acknowledged write was lost, none counted twice, and all replicas agree.");
