@@ -1,6 +1,7 @@
 package io.ibid.bench.cluster;
 
 import io.ibid.bench.Better;
+import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
@@ -53,7 +54,8 @@ final class ClusterWrites {
                 }
             }
             Rounds rounds = Rounds.take(settings, 1, Better.HIGHER, sides);
-            Testbed.requireCount(testbed.leader(), "orders", atLeader.requests() + forwarded.requests());
+            long inserts = atLeader.requests() + forwarded.requests();
+            Testbed.requireCount(testbed.leader(), "orders", inserts);
             Testbed.requireCount(single, "orders", alone.requests());
             testbed.cluster().awaitEqualHashes();
 
@@ -66,6 +68,9 @@ final class ClusterWrites {
             lines.add(rounds.from(FORWARDED)
                     .compare(name + "-forwarded", "single-server", SINGLE, UNIT, Better.HIGHER, null));
             lines.addAll(atLeader.latencyBeside(bare, name, "kafka-producer", settings.rounds()));
+            double logged = testbed.logBytes("ibid-.*") / (double) inserts;
+            double produced = testbed.logBytes("bare") / (double) bare.requests();
+            lines.add(Figure.of(name + "-bytes", "kafka-producer", List.of(logged), produced, "B", Better.LOWER, null));
             return lines;
         }
     }

@@ -11,7 +11,12 @@ import io.ibid.cluster.local.KafkaJars;
 import io.ibid.cluster.local.LocalCluster;
 import io.ibid.cluster.local.LocalKafka;
 import io.ibid.core.value.Value;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Three brokers and three servers. */
 final class Testbed implements AutoCloseable {
@@ -72,6 +77,17 @@ final class Testbed implements AutoCloseable {
                     .json();
         }
         return perSecond(count, startNs);
+    }
+
+    /** The size of the records of the matching topics, on one broker. */
+    long logBytes(String topicPattern) throws IOException {
+        try (Stream<Path> files = Files.walk(kafka.brokers().getFirst().folder().resolve("data"))) {
+            return files.map(Path::toFile)
+                    .filter(file -> file.getName().endsWith(".log")
+                            && file.getParentFile().getName().matches(topicPattern + "-0"))
+                    .mapToLong(File::length)
+                    .sum();
+        }
     }
 
     static double perSecond(long count, long startNs) {
