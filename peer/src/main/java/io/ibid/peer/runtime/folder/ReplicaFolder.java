@@ -56,7 +56,7 @@ public final class ReplicaFolder {
                 && !FormatMarker.isDeleting(folder);
     }
 
-    /** @throws IbidException {@code store/format} if the folder belongs to a cluster */
+    /** @throws IbidException {@code cluster/unavailable} if the folder belongs to a cluster */
     public static void requireNoCluster(Path folder) {
         Marker marker = marker(folder);
         if (marker != null) {
@@ -66,7 +66,7 @@ public final class ReplicaFolder {
 
     static IbidException refusal(Path folder, Marker marker) {
         return new IbidException(
-                ErrorCode.STORE_FORMAT,
+                ErrorCode.CLUSTER_UNAVAILABLE,
                 folder + " is a replica in the cluster " + marker.clusterId() + ", and only the cluster may change it;"
                         + " start it with serve --kafka and --cluster-key, or restore a backup to get a single server");
     }
