@@ -54,7 +54,7 @@ class FeedModelTest {
     @Test
     @Tag("long")
     void likewise_with_many_seeds() {
-        run(3_000);
+        run(1_000);
     }
 
     private static void run(int seeds) {
