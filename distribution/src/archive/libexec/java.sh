@@ -42,7 +42,7 @@ choose_java_options() {
   # The large stack is for deeply nested statements.
   java_options="-Xss4m -Xlog:disable -Xlog:all=error:stderr -Xlog:cds=off:stderr --enable-native-access=ALL-UNNAMED"
   [ "$java_major" -lt 23 ] || java_options="$java_options --sun-misc-unsafe-memory-access=allow"
-  [ "$java_major" -lt 25 ] || java_options="$java_options -XX:+UseCompactObjectHeaders"
+  [ "$java_major" -lt 25 ] || java_options="$java_options -XX:+UseCompactObjectHeaders -Xlog:aot=off:stderr"
   case $1 in
     serve | peer | import | export | simulate) ;;
     # Each round of a benchmark starts with a garbage collection. If that shrank the heap, the next round would pay for growing it.
@@ -56,4 +56,50 @@ choose_java_options() {
   fi
   if [ -t 2 ]; then java_options="$java_options -Dibid.progress=true"; fi
   if [ -t 0 ] && [ -t 1 ]; then java_options="$java_options -Dibid.interactive=true"; fi
+}
+
+# Sets class_cache to the file in the folder $1 that this Java starts from: its ahead-of-time cache, or before Java 25 a class data
+# sharing archive. The JVM itself ignores a file that another build of it wrote, or that is older than a jar.
+name_class_cache() {
+  if [ "$java_major" -ge 25 ]; then class_cache=$1/classes-$java_major.aot; else class_cache=$1/classes-$java_major.jsa; fi
+}
+
+# Sets class_cache_option to the JVM option for the cache in the folder $1, or to nothing if there is no cache to use.
+choose_class_cache() {
+  name_class_cache "$1"
+  class_cache_option=
+  [ -f "$class_cache" ] || return 0
+  # With these options the JVM would refuse to start, or would drop the JDK's own archive together with the cache.
+  case "${IBID_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *-Xshare* | *Shared* | *ArchiveClasses* | *AOT* | *agent* | *--* | *ZGC* | *Compressed* | *Compact*) return 0 ;;
+  esac
+  case $class_cache in
+    *.aot) class_cache_option=-XX:AOTCache=$class_cache ;;
+    *) class_cache_option=-XX:SharedArchiveFile=$class_cache ;;
+  esac
+}
+
+# Writes the cache for the class path $2 into the folder $1, from a run of the shell on a scratch database. Returns 1 if Java cannot.
+write_class_cache() {
+  name_class_cache "$1"
+  choose_java_options shell </dev/null >/dev/null 2>&1
+  training=$1/training-$$
+  mkdir "$training" || return 1
+  # Machine code stays out of the cache, because it may not run on another processor.
+  case $class_cache in
+    *.aot) set -- "$2" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=classes ;;
+    *) set -- "$2" -XX:ArchiveClassesAtExit=classes ;;
+  esac
+  (
+    cd "$training" || exit 1
+    training_class_path=$1
+    shift
+    # shellcheck disable=SC2086 # several words
+    printf '%s\n' "INSERT INTO cars DOCUMENTS ({'_id': 'a', 'year': 2020});" "UPDATE cars SET year = 2021 WHERE _id = 'a';" \
+      "SELECT * FROM cars WHERE year > 2000 ORDER BY year LIMIT 5;" "SELECT COUNT(*) FROM system:collections;" |
+      "$java_home/bin/java" $java_options "$@" -cp "$training_class_path" io.ibid.cli.Main shell --data data
+  ) >/dev/null 2>&1 && mv -f "$training/classes" "$class_cache" 2>/dev/null
+  training_code=$?
+  rm -rf "$training"
+  [ "$training_code" -eq 0 ]
 }

@@ -136,6 +136,26 @@ class LauncherTest {
         assertThat(run(environment, launcher, "status").err()).startsWith("building Ibid again");
     }
 
+    @Test
+    void commands_start_from_the_class_cache_that_their_java_can_write() throws Exception {
+        Path launcher = fakeCheckout();
+        for (int version : List.of(21, 25)) {
+            Path jdk = fakeJdk(version);
+            writeScript(jdk.resolve("bin/java"), """
+                case "$*" in *AOTCacheOutput=classes* | *ArchiveClassesAtExit=classes*) touch classes ;; esac
+                echo "$*"
+                """);
+            Files.deleteIfExists(launcher.resolveSibling(".ibid/current"));
+
+            assertThat(run(withFakeMaven(jdk, Map.of()), launcher, "status").out())
+                    .containsPattern(version == 21 ? "-XX:SharedArchiveFile=.*-21.jsa" : "-XX:AOTCache=.*-25.aot");
+            assertThat(run(withFakeMaven(jdk, Map.of("IBID_JAVA_OPTIONS", "-Xshare:off")), launcher, "status")
+                            .out())
+                    .contains("-Xshare:off")
+                    .doesNotContain("classes-");
+        }
+    }
+
     /** Copies the launcher's files into a folder without sources, and returns the launcher. */
     private Path fakeCheckout() throws IOException {
         Path root = folder.resolve("a checkout");

@@ -21,7 +21,7 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
 
     /** How this JVM was told to find its classes, and what to be silent about. */
     private static final List<String> INHERITED =
-            List.of("--", "-Xlog", "-Xshare", "-XX:SharedArchiveFile", "-XX:+UseCompactObjectHeaders");
+            List.of("--", "-Xlog", "-Xshare", "-XX:SharedArchiveFile", "-XX:AOTCache", "-XX:+UseCompactObjectHeaders");
 
     /**
      * Starts a process and waits until it serves.
