@@ -1,5 +1,6 @@
 package io.ibid.bench;
 
+import java.io.Serializable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public record Measurement(
         double ratioMin,
         double ratioMax,
         @Nullable Double goal,
-        boolean goalIsBound) {
+        boolean goalIsBound) implements Serializable {
 
     /** Whether the goal is reached; null without a goal. */
     public @Nullable Boolean met() {

@@ -32,7 +32,8 @@ final class BenchTest {
                         "query/join-1000-by-index",
                         "query/update-by-index",
                         "query/insert-1000",
-                        "query/parse");
+                        "query/parse",
+"query/beyond-cache");
         assertThat(Bench.named(List.of("store/insert-1")).stream().map(Benchmark::name))
                 .containsExactly("store/insert-1");
     }

@@ -1,5 +1,7 @@
 package io.ibid.bench.cold;
 
+import io.ibid.DittoLogLevel;
+import io.ibid.DittoLogger;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -30,6 +32,7 @@ final class App {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        DittoLogger.setMinimumLogLevel(DittoLogLevel.ERROR); // or each process warns that it has no shared key
         DittoConfig config = new DittoConfig.Builder("cold")
                 .persistenceDirectory(arguments[0])
                 .build();

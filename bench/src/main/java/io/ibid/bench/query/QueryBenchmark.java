@@ -1,5 +1,7 @@
 package io.ibid.bench.query;
 
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -17,14 +19,19 @@ import java.util.function.Function;
  * One kind of statement, asked of ours and of SQLite, and the reads and writes of it alone of RocksDB.
  *
  * @param work made of the ids that are loaded
- * @param goal what the ratio to SQLite must reach
+ * @param goal what the ratio to SQLite must reach; null: nothing
  */
-record QueryBenchmark(String name, int documents, int slices, Function<List<String>, QueryWork> work, double goal)
+record QueryBenchmark(String name, int documents, int slices, Function<List<String>, QueryWork> work, @Nullable Double goal)
         implements Benchmark {
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
-        QueryWork job = work.apply(Documents.loadedIds(documents));
+        return run(List.of(this), documents, settings);
+    }
+
+    /** Loads the sides once, and measures the rows in their order. */
+    static List<Measurement> run(List<QueryBenchmark> rows, int documents, Settings settings)
+            throws IOException, InterruptedException {
         try (QuerySide ours = new IbidSide(settings.folder().resolve("ours"));
                 QuerySide sqlite = new SqliteSide(settings.folder().resolve("sqlite"));
                 QuerySide floor = new RocksFloor(settings.folder().resolve("rocksdb"))) {
@@ -32,6 +39,17 @@ record QueryBenchmark(String name, int documents, int slices, Function<List<Stri
                 QueryWork.load(side, documents);
                 side.checkDurability();
             }
+            List<Measurement> lines = new ArrayList<>();
+            for (QueryBenchmark row : rows) {
+                lines.addAll(row.measure(ours, sqlite, floor, settings));
+            }
+            return lines;
+        }
+    }
+
+    private List<Measurement> measure(QuerySide ours, QuerySide sqlite, QuerySide floor, Settings settings)
+            throws IOException, InterruptedException {
+        QueryWork job = work.apply(Documents.loadedIds(documents));
             TreeMap<Integer, Long> checksums = new TreeMap<>();
             TreeMap<Integer, Long> unchecked = new TreeMap<>();
             Rounds rounds = Rounds.take(
@@ -45,7 +63,6 @@ record QueryBenchmark(String name, int documents, int slices, Function<List<Stri
             return List.of(
                     rounds.compare(name, "sqlite", 1, job.unit(), Better.HIGHER, goal),
                     rounds.compare(name, "rocksdb", 2, job.unit(), Better.HIGHER, null));
-        }
     }
 
     private double rate(QueryWork job, QuerySide side, int slice, TreeMap<Integer, Long> checksums) {

@@ -1,5 +1,6 @@
 package io.ibid.bench.query;
 
+import java.util.ArrayList;
 import io.ibid.bench.Benchmark;
 import java.util.List;
 import java.util.function.Function;
@@ -11,6 +12,14 @@ public final class QueryBenchmarks {
     private QueryBenchmarks() {}
 
     public static List<Benchmark> all() {
+        List<Benchmark> rows = new ArrayList<>(statements());
+        rows.add(new ParseBenchmark("query/parse"));
+        rows.add(new BeyondCacheBenchmark("query/beyond-cache", DOCUMENTS));
+        return List.copyOf(rows);
+    }
+
+    /** Those that write come last. */
+    static List<QueryBenchmark> statements() {
         return List.of(
                 row("query/by-id", 4, ids -> QueryWork.byId(ids, 4_000), 0.7),
                 row("query/index-equality-1pct", 4, ids -> QueryWork.equal(5), 0.5),
@@ -20,11 +29,10 @@ public final class QueryBenchmarks {
                 row("query/group-3-aggregates", 2, ids -> QueryWork.grouped(1), 1.0),
                 row("query/join-1000-by-index", 4, ids -> QueryWork.joined(5), 0.5),
                 row("query/update-by-index", 2, ids -> QueryWork.update(), 1.0),
-                row("query/insert-1000", 1, ids -> QueryWork.insert(1_000), 1.0),
-                new ParseBenchmark("query/parse"));
+                row("query/insert-1000", 1, ids -> QueryWork.insert(1_000), 1.0));
     }
 
-    private static Benchmark row(String name, int slices, Function<List<String>, QueryWork> work, double goal) {
+    private static QueryBenchmark row(String name, int slices, Function<List<String>, QueryWork> work, double goal) {
         return new QueryBenchmark(name, DOCUMENTS, slices, work, goal);
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.bench.query;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.bench.Documents;
@@ -75,5 +76,13 @@ final class QuerySideTest {
         List<Measurement> lines = row.run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("sqlite", "rocksdb");
         assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());
+    }
+
+    @Test
+    @Tag("long")
+    void the_rows_beyond_the_cache_come_back_from_their_process() throws IOException, InterruptedException {
+        assertThat(new BeyondCacheBenchmark("query/test", 1_000).run(Settings.trial(folder)))
+                .hasSize(2 * QueryBenchmarks.statements().size())
+                .allMatch(line -> line.bench().endsWith("-beyond-cache") && line.value() > 0);
     }
 }

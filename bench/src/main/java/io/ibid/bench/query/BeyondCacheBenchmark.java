@@ -1,0 +1,64 @@
+package io.ibid.bench.query;
+
+import io.ibid.bench.Benchmark;
+import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.ChildJava;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * All statements of {@code query/*} on data that is ten times the cache. They run in a JVM with a heap of 128 MiB, where the cache takes
+ * 4 MiB, and SQLite gets as much. The operating system still caches the files of both.
+ */
+record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
+    private static final String HEAP = "-Xmx128m";
+    private static final String RESULTS = "results";
+
+    @Override
+    public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+        List<String> command = ChildJava.command(
+                BeyondCacheBenchmark.class,
+                List.of(HEAP),
+                settings.folder().toString(),
+                String.valueOf(settings.rounds()),
+                String.valueOf(settings.warms()),
+                String.valueOf(documents));
+        Process process = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            if (process.waitFor() != 0) {
+                throw new BenchmarkFailure("the process of " + name + " ended with exit code " + process.exitValue());
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+        try (ObjectInputStream in =
+                new ObjectInputStream(Files.newInputStream(settings.folder().resolve(RESULTS)))) {
+            return List.of((Measurement[]) in.readObject());
+        } catch (ClassNotFoundException e) {
+            throw new IOException("cannot read the results of " + name, e);
+        }
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Path folder = Path.of(arguments[0]);
+        Settings settings =
+                new Settings(Integer.parseInt(arguments[1]), Boolean.parseBoolean(arguments[2]), false, folder);
+        int documents = Integer.parseInt(arguments[3]);
+        List<QueryBenchmark> rows = QueryBenchmarks.statements().stream()
+                .map(row -> new QueryBenchmark(row.name() + "-beyond-cache", documents, row.slices(), row.work(), null))
+                .toList();
+        List<Measurement> results = QueryBenchmark.run(rows, documents, settings);
+        try (ObjectOutputStream out = new ObjectOutputStream(Files.newOutputStream(folder.resolve(RESULTS)))) {
+            out.writeObject(results.toArray(new Measurement[0]));
+        }
+    }
+}
