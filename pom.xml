@@ -234,6 +234,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-try,-processing,-requires-automatic,-exports,-serial</arg>
             <arg>${ibid.warnings}</arg>
+            <!-- Otherwise a fresh process generates classes for each concatenation that it meets (docs/decisions/first-sync.md). -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

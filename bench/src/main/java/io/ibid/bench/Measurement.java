@@ -1,8 +1,8 @@
 package io.ibid.bench;
 
-import java.io.Serializable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,8 @@ public record Measurement(
         double ratioMin,
         double ratioMax,
         @Nullable Double goal,
-        boolean goalIsBound) implements Serializable {
+        boolean goalIsBound)
+        implements Serializable {
 
     /** Whether the goal is reached; null without a goal. */
     public @Nullable Boolean met() {

@@ -1,10 +1,10 @@
 package io.ibid.bench.cold;
 
-import io.ibid.DittoLogLevel;
-import io.ibid.DittoLogger;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.DittoLogLevel;
+import io.ibid.DittoLogger;
 import io.ibid.DittoQueryResult;
 import java.io.BufferedReader;
 import java.io.IOException;

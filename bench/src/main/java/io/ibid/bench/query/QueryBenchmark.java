@@ -1,7 +1,5 @@
 package io.ibid.bench.query;
 
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -10,10 +8,12 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One kind of statement, asked of ours and of SQLite, and the reads and writes of it alone of RocksDB.
@@ -21,8 +21,12 @@ import java.util.function.Function;
  * @param work made of the ids that are loaded
  * @param goal what the ratio to SQLite must reach; null: nothing
  */
-record QueryBenchmark(String name, int documents, int slices, Function<List<String>, QueryWork> work, @Nullable Double goal)
-        implements Benchmark {
+record QueryBenchmark(
+        String name,
+        int documents,
+        int slices,
+        Function<List<String>, QueryWork> work,
+        @Nullable Double goal) implements Benchmark {
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
@@ -50,19 +54,19 @@ record QueryBenchmark(String name, int documents, int slices, Function<List<Stri
     private List<Measurement> measure(QuerySide ours, QuerySide sqlite, QuerySide floor, Settings settings)
             throws IOException, InterruptedException {
         QueryWork job = work.apply(Documents.loadedIds(documents));
-            TreeMap<Integer, Long> checksums = new TreeMap<>();
-            TreeMap<Integer, Long> unchecked = new TreeMap<>();
-            Rounds rounds = Rounds.take(
-                    settings,
-                    slices,
-                    Better.HIGHER,
-                    List.of(
-                            slice -> rate(job, ours, slice, checksums),
-                            slice -> rate(job, sqlite, slice, checksums),
-                            slice -> rate(job, floor, slice, unchecked)));
-            return List.of(
-                    rounds.compare(name, "sqlite", 1, job.unit(), Better.HIGHER, goal),
-                    rounds.compare(name, "rocksdb", 2, job.unit(), Better.HIGHER, null));
+        TreeMap<Integer, Long> checksums = new TreeMap<>();
+        TreeMap<Integer, Long> unchecked = new TreeMap<>();
+        Rounds rounds = Rounds.take(
+                settings,
+                slices,
+                Better.HIGHER,
+                List.of(
+                        slice -> rate(job, ours, slice, checksums),
+                        slice -> rate(job, sqlite, slice, checksums),
+                        slice -> rate(job, floor, slice, unchecked)));
+        return List.of(
+                rounds.compare(name, "sqlite", 1, job.unit(), Better.HIGHER, goal),
+                rounds.compare(name, "rocksdb", 2, job.unit(), Better.HIGHER, null));
     }
 
     private double rate(QueryWork job, QuerySide side, int slice, TreeMap<Integer, Long> checksums) {

@@ -1,7 +1,7 @@
 package io.ibid.bench.query;
 
-import java.util.ArrayList;
 import io.ibid.bench.Benchmark;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 

@@ -20,7 +20,8 @@ import java.util.List;
  * write-ahead log with a sync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson.
  */
 final class SqliteSide implements QuerySide {
-    private static final long CACHE_KIB = Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 32 >> 10);
+    private static final long CACHE_KIB =
+            Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 32 >> 10);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PRICE = "document ->> '$.price'";
     private static final String OF_QUANTITY =

@@ -11,15 +11,28 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepared statements by text and options. Any thread. When it is full, by count or by bytes, it is emptied: programs use a few hundred statements with
  * parameters, and one that builds a new text for every call gains nothing from a better rule.
  */
 public final class StatementCache {
-    private record Key(String text, StatementOptions options) {}
+    private record Key(String text, StatementOptions options) {
+        // Written out: the methods that the JVM makes for a record are slow until they are fully compiled.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key that && text.equals(that.text) && Objects.equals(options, that.options);
+        }
+
+        @Override
+        public int hashCode() {
+            return text.hashCode();
+        }
+    }
 
     private final ConcurrentHashMap<Key, StatementUsage> statements = new ConcurrentHashMap<>();
     private final LongSupplier sizeMax;
