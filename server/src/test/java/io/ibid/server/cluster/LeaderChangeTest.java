@@ -1,0 +1,360 @@
+package io.ibid.server.cluster;
+
+import io.helidon.http.WritableHeaders;
+import io.ibid.core.threshold.ForwardingThreshold;
+import io.ibid.core.threshold.Threshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.transport.Logins;
+import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.SharedKey;
+import io.ibid.server.RealServer;
+import io.ibid.server.auth.TestDevice;
+import io.ibid.server.tls.ClusterTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
+import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.ibid.server.RealServer.KEY;
+import static io.ibid.server.cluster.FakeCluster.await;
+import static io.ibid.server.cluster.FakeCluster.count;
+import static io.ibid.server.cluster.FakeCluster.field;
+import io.ibid.server.cluster.FakeCluster.Node;
+import io.ibid.server.filter.Rate;
+import java.net.http.HttpRequest.BodyPublishers;
+
+/** What clients and devices see when a leader is missing, mistaken, paused or replaced. */
+@Tag("slow")
+@Timeout(300)
+class LeaderChangeTest {
+    private static final String INSERT = "INSERT INTO orders DOCUMENTS ({'n': 1})";
+    private static final String SELECT = "SELECT * FROM orders";
+
+    @TempDir
+    Path data;
+
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private Tuning.Scope patient;
+    private FakeCluster cluster;
+    private Node leader;
+    private Node front;
+
+    @BeforeEach
+    void start() throws IOException {
+        // No request may give up because this machine is busy.
+        patient = Tuning.production().with(LEADER_WAIT_MS, 60_000).with(MEMBER_TIMEOUT_MS, 60_000).with(LEADER_RELEASE_MS, 60_000).recordingTo(coverage).install();
+        cluster = new FakeCluster(data);
+        leader = cluster.start(options -> {});
+        front = cluster.start(options -> {});
+        cluster.lead("demo", leader);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (Tuning.Scope scope = patient) {
+            cluster.close();
+        }
+    }
+
+    private Tuning.Scope with(Threshold threshold, long value) {
+        return Tuning.production().with(threshold, value).recordingTo(coverage).install();
+    }
+
+    private long orders() {
+        return count(cluster.database("demo"), "orders");
+    }
+
+    private static void assertUnavailable(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
+        assertThat(response.headers().firstValue("Retry-After")).isPresent();
+        assertThat(response.body()).contains("cluster/unavailable");
+    }
+
+    private static void assertUnknown(HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(504);
+        assertThat(response.headers().firstValue("Retry-After")).isEmpty();
+        assertThat(response.body()).contains("cluster/outcome-unknown");
+    }
+
+    /** Leaves one idle connection to the leader, since a new one would wait in its handshake. */
+    private void openConnection() throws InterruptedException {
+        assertThat(front.execute(SELECT).statusCode()).isEqualTo(200);
+        await("the connection's return to the pool", () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
+    }
+
+    @Test
+    void a_request_waits_for_a_leader_but_not_for_ever() {
+        cluster.lead("demo", null);
+        try (Tuning.Scope scope = with(LEADER_WAIT_MS, 50)) {
+            assertUnavailable(front.execute(INSERT));
+        }
+        assertThat(front.get("/ready").statusCode()).isEqualTo(503);
+        for (String path : List.of("/health", "/metrics", "/api/v5/databases", "/api/v5/audit", "/")) {
+            assertThat(front.get(path).statusCode()).as(path).isEqualTo(200);
+        }
+
+        List<CompletableFuture<HttpResponse<String>>> waiting = List.of(front.begin(INSERT), leader.begin(INSERT));
+        cluster.lead("demo", front);
+        assertThat(waiting).allSatisfy(response -> assertThat(response.join().statusCode()).isEqualTo(200));
+        assertThat(orders()).isEqualTo(2);
+        assertThat(leader.get("/ready").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void servers_that_take_each_other_for_the_leader_do_not_forward_in_a_circle() {
+        cluster.lead("demo", null);
+        front.believedLeader = leader;
+        leader.believedLeader = front;
+        try (Tuning.Scope scope = with(LEADER_WAIT_MS, 200)) {
+            assertUnavailable(front.execute(INSERT));
+        }
+        assertThat(front.link.accepted).hasValue(0);
+    }
+
+    @Test
+    void a_large_body_turns_to_the_next_leader() throws InterruptedException {
+        cluster.lead("demo", null);
+        front.believedLeader = leader;
+        CompletableFuture<HttpResponse<String>> large = front.begin(INSERT + " ".repeat(100_000));
+        await("two refused attempts", () -> leader.link.accepted.get() >= 2);
+        cluster.lead("demo", leader);
+        assertThat(large.join().statusCode()).isEqualTo(200);
+        assertThat(orders()).isEqualTo(1);
+    }
+
+    @Test
+    void a_deposed_leader_serves_nothing_that_depends_on_its_data() {
+        leader.execute("INSERT INTO orders DOCUMENTS ({'_id': 1})");
+        leader.failsBarriers = true;
+        for (Node node : List.of(leader, front)) {
+            assertUnavailable(node.execute(SELECT));
+            assertUnavailable(node.execute("INSERT INTO orders DOCUMENTS ({'_id': 1})"));
+            assertUnavailable(node.send(node.statement("a key that the next leader may know", SELECT)).join());
+            assertUnavailable(node.get("/api/v5/keys"));
+            assertUnavailable(node.call("POST", "/api/v5/store/observe", "{'statement':'" + SELECT + "'}"));
+            assertThat(node.call("POST", "/api/v5/store/count", "{'collection':'orders','query':'true'}").statusCode()).isEqualTo(503);
+            assertUnknown(node.execute("DELETE FROM orders WHERE _id = 2"));
+        }
+    }
+
+    @Test
+    void a_write_whose_response_is_lost_has_an_unknown_outcome_and_is_not_repeated() throws InterruptedException {
+        openConnection();
+        leader.link.holdsResponses = true;
+        CompletableFuture<HttpResponse<String>> write = front.begin(INSERT);
+        await("the write", () -> orders() == 1);
+        leader.link.cut();
+        assertUnknown(write.join());
+        assertThat(orders()).isEqualTo(1);
+    }
+
+    @Test
+    void an_idle_connection_that_the_leader_has_closed_is_recognised() throws Exception {
+        try (
+                MemberConnection connection = new MemberConnection(leader.link.address())) {
+            connection.connect(new ClusterTls(leader.secret("internal TLS")));
+            connection.send(new RequestHead("GET", "/health").add("Host", "a").add("Ibid-Client", "server").bytes());
+            MemberResponse.read(connection.reader()).body(connection.reader()).readAllBytes();
+            assertThat(connection.isStale()).isFalse();
+            leader.link.cut();
+            await("the end of the connection", connection::isStale);
+        }
+    }
+
+    @Test
+    void a_paused_leader_holds_no_client_once_it_is_replaced() throws InterruptedException {
+        for (String statement : List.of(INSERT, SELECT)) {
+            openConnection();
+            leader.link.holdsRequests = true;
+            CompletableFuture<HttpResponse<String>> sent = front.begin(statement);
+            await("the request", () -> leader.link.hasHeldRequest);
+            int connections = leader.link.accepted.get();
+            CompletableFuture<HttpResponse<String>> unsent = front.begin(INSERT);
+            await("a handshake", () -> leader.link.accepted.get() > connections);
+            cluster.lead("demo", front);
+            if (statement.equals(INSERT)) {
+                assertUnknown(sent.join());
+            } else {
+                assertThat(sent.join().statusCode()).isEqualTo(200);
+            }
+            assertThat(unsent.join().statusCode()).isEqualTo(200);
+            leader.link.cut();
+            cluster.lead("demo", leader);
+        }
+        assertThat(orders()).isEqualTo(2);
+    }
+
+    @Test
+    void planned_moves_and_a_drain_fail_no_write() throws InterruptedException {
+        AtomicBoolean isDone = new AtomicBoolean();
+        AtomicInteger acknowledged = new AtomicInteger();
+        List<String> failures = new CopyOnWriteArrayList<>();
+        Runnable writer = () -> {
+            while (!isDone.get()) {
+                HttpResponse<String> response = front.execute(INSERT);
+                if (response.statusCode() == 200) {
+                    acknowledged.incrementAndGet();
+                } else {
+                    failures.add(response.body());
+                }
+            }
+        };
+        List<Thread> writers = Stream.generate(() -> Thread.startVirtualThread(writer)).limit(4).toList();
+        List<Runnable> changes = List.of(
+                () -> cluster.lead("demo", front),
+                () -> cluster.lead("demo", leader),
+                () -> leader.server.drain(Duration.ZERO, Duration.ofSeconds(60)),
+                () -> isDone.set(true));
+        try (Tuning.Scope scope = Tuning.production().with(FORMER_LEADER_SILENCE_MS, 60_000).with(LEADER_WAIT_MS, 60_000).with(LEADER_RELEASE_MS, 60_000).with(MEMBER_TIMEOUT_MS, 60_000).install()) {
+            for (Runnable change : changes) {
+                int before = acknowledged.get();
+                await("more writes", () -> acknowledged.get() > before + 10);
+                change.run();
+            }
+            for (Thread thread : writers) {
+                thread.join();
+            }
+        }
+        assertThat(failures).isEmpty();
+        assertThat(orders()).isEqualTo(acknowledged.get());
+    }
+
+    @Test
+    void a_live_query_is_told_of_the_change_and_not_that_its_key_is_invalid() throws Exception {
+        String key = field(front.call("POST", "/api/v5/keys", "{'name':'reader','role':'read'}"), "key");
+        HttpRequest observe = front.request("/api/v5/store/observe", key)
+                .POST(BodyPublishers.ofString(RealServer.body(SELECT, "{}")))
+                .build();
+        HttpResponse<InputStream> events = cluster.client.send(observe, BodyHandlers.ofInputStream());
+        leader.member.release("demo");
+        assertThat(new String(events.body().readAllBytes(), UTF_8)).contains("store/closed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"websocket", "tcp", "tls"})
+    void a_forwarded_device_redials_when_its_leader_is_paused_and_replaced(String transport) throws Exception {
+        String peerPort = front.server.listenForPeers("127.0.0.1:0");
+        if (transport.equals("tls")) {
+            cluster.sharedKey = SharedKey.parse(SharedKey.generatePem());
+            cluster.lead("demo", leader);
+        }
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo").sharing(cluster.sharedKey))) {
+            connect(device, transport.equals("websocket") ? front.member.url() : peerPort);
+            front.execute("INSERT INTO orders DOCUMENTS ({'large': '" + new BigInteger(1_000_000, new Random(1)).toString(16) + "'})");
+            device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+            await("sync through the forwarder", () -> orders() == 2 && count(device, "orders") == 2);
+
+            leader.link.holdsRequests = true;
+            leader.link.holdsResponses = true;
+            cluster.lead("demo", front);
+            device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+            await("the end of the tunnel", () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
+            await("sync with the new leader", () -> orders() == 3);
+        }
+    }
+
+    @Test
+    void a_device_reaches_the_leader_of_the_database_that_its_login_and_its_hello_name() throws Exception {
+        leader.call("POST", "/api/v5/databases", "{'id':'shop'}");
+        for (Node entry : List.of(leader, front)) {
+            try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "shop"))) {
+                long before = count(cluster.database("shop"), "orders");
+                device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+                connect(device, entry.member.url());
+                await("the device's write", () -> count(cluster.database("shop"), "orders") == before + 1);
+            }
+        }
+        assertThat(orders()).isZero();
+    }
+
+    private static void connect(OpenDatabase device, String address) {
+        if (ServerAddress.isUrl(address)) {
+            device.sync().logins().use(ServerAddress.parse(address), Logins.DEVELOPMENT, "any");
+        }
+        device.subscribe(SELECT, Value.Struct.EMPTY);
+        device.sync().start(List.of(), List.of(address));
+    }
+
+    @Test
+    void a_used_challenge_is_not_valid_on_the_next_leader() throws Exception {
+        TestDevice device = new TestDevice();
+        String challenge = field(front.get("/_ditto/auth/cert"), "challenge");
+        long issuedBy = System.currentTimeMillis();
+        String login = "{'databaseID':'demo','provider':'%s','token':'any','challenge':'%s','signature':'%s','peerKey':'%s'}"
+                .formatted(Logins.DEVELOPMENT, challenge, device.sign(challenge), device.peerKey);
+        assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(200);
+        assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(401);
+        await("the next millisecond", () -> System.currentTimeMillis() > issuedBy);
+        cluster.lead("demo", front);
+        assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void an_exposed_forwarder_marks_its_requests_so_that_they_get_no_development_login() {
+        BiFunction<Boolean, String, String> head = (isExposed, host) -> new String(
+                new ForwardedHeaders(isExposed).head("GET", "/", WritableHeaders.create(), new PeerAddress(host, 1), "demo").bytes(), UTF_8);
+        assertThat(head.apply(true, "192.0.2.1")).contains("\r\nVia: ");
+        assertThat(head.apply(false, "127.0.0.1")).doesNotContain("Via");
+    }
+
+    @Test
+    void both_sides_of_every_threshold_are_reached() throws Exception {
+        a_request_waits_for_a_leader_but_not_for_ever();
+        cluster.lead("demo", leader);
+        try (Tuning.Scope scope = with(IDLE_MEMBER_CONNECTIONS, 0)) {
+            openConnection();
+        }
+        openConnection();
+        assertThat(front.execute(SELECT + " ".repeat(100_000)).statusCode()).isEqualTo(200);
+        await("a look at the idle connection", () -> !coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS}).toString().contains("never asked"));
+        try (Tuning.Scope scope = with(IDLE_MEMBER_CONNECTION_MS, 0)) {
+            await("its expiry", () -> coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS}).isEmpty());
+        }
+
+        leader.link.holdsRequests = true;
+        try (Tuning.Scope scope = with(MEMBER_TIMEOUT_MS, 50)) {
+            assertThat(front.get("/api/v5/audit").body()).contains("unreachableServers");
+        }
+        int connections = leader.link.accepted.get();
+        CompletableFuture<HttpResponse<String>> read = front.begin(SELECT);
+        await("a handshake", () -> leader.link.accepted.get() > connections);
+        try (Tuning.Scope scope = with(LEADER_RELEASE_MS, 0)) {
+            cluster.lead("demo", front);
+        }
+        assertThat(read.join().statusCode()).isEqualTo(200);
+        assertThat(coverage.gaps(ForwardingThreshold.values())).isEmpty();
+    }
+}
