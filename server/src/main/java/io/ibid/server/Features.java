@@ -224,7 +224,7 @@ final class Features {
     private void addAdministration() {
         routes.add(Route.server(GET, "/health", Role.NONE, Health::send));
         routes.add(Route.database(GET, "/api/v5/backup", Role.ADMIN, new BackupHandler(databases, audit)::send));
-        routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain)::send));
+        routes.add(Route.database(GET, "/ready", Role.NONE, new Readiness(databases, drain, cluster != null)::send));
         routes.add(Route.database(GET, "/metrics", Role.READ, metrics::send));
         routes.add(Route.database(GET, "/api/v5/settings", Role.ADMIN, SettingsHandler::list));
         AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::askOthers);
@@ -245,6 +245,7 @@ final class Features {
         filters.add(drain);
         if (cluster != null) {
             filters.add(cluster.forwarding(authentication::isOperator));
+            drain.endStreamsWith(cluster::endStreams);
             internalFilters.addAll(List.of(cluster.identification(), metrics));
             internalFilters.addAll(traffic.onForwarded());
             internalFilters.addAll(List.of(drain::applyToForwarded, cluster.forwardedRequests()));

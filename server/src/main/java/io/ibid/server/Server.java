@@ -203,6 +203,7 @@ public final class Server implements HttpServer {
     public synchronized void close() {
         try {
             if (cluster != null) {
+                cluster.endStreams();
                 cluster.cluster().leave();
             }
         } finally {

@@ -1,10 +1,14 @@
 package io.ibid.cli.client;
 
+import static io.ibid.core.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
+
 import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.TrustedCertificates;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -16,7 +20,8 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class ApiClient implements AutoCloseable {
     static final int PROBLEM_BYTES_MAX = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Short, because a server that has no leader waits for one before it responds. */
+    private static final long RETRY_PAUSE_MS = 250;
 
     private final HttpClient http;
     private final URI base;
@@ -127,13 +136,57 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    /** Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query. */
+    /**
+     * Sends the request and waits for the answer's head. A server notices a client that goes away, and stops a query. While a cluster
+     * responds that it is unavailable and has changed nothing, the request is repeated.
+     */
     public HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
         if (apiKey != null) {
             request.header("Authorization", "Bearer " + apiKey);
         }
-        CompletableFuture<HttpResponse<InputStream>> sent =
-                http.sendAsync(request.build(), BodyHandlers.ofInputStream());
+        HttpRequest built = request.build();
+        boolean isRepeatable =
+                built.bodyPublisher().map(body -> body.contentLength() >= 0).orElse(true);
+        long startNs = System.nanoTime();
+        HttpResponse<InputStream> response = sendAfter(0, built, cancellation);
+        while (isRepeatable
+                && isClusterUnavailable(response)
+                && !CLIENT_RETRY_MS.isReachedBy(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs))) {
+            abort(response);
+            response = sendAfter(RETRY_PAUSE_MS, built, cancellation);
+        }
+        return response;
+    }
+
+    /** Leaves the body unread. */
+    private boolean isClusterUnavailable(HttpResponse<InputStream> response) {
+        if (response.statusCode() != 503) {
+            return false;
+        }
+        try {
+            response.body().mark(PROBLEM_BYTES_MAX);
+            byte[] body = response.body().readNBytes(PROBLEM_BYTES_MAX);
+            response.body().reset();
+            return ErrorCode.CLUSTER_UNAVAILABLE.text().equals(errorField(body, "code"));
+        } catch (IOException broken) {
+            throw unanswered(broken);
+        }
+    }
+
+    private static BodySubscriber<InputStream> body(HttpResponse.ResponseInfo head) {
+        return head.statusCode() == 503
+                ? BodySubscribers.mapping(BodySubscribers.ofInputStream(), BufferedInputStream::new)
+                : BodySubscribers.ofInputStream();
+    }
+
+    private HttpResponse<InputStream> sendAfter(long pauseMs, HttpRequest request, Cancellation cancellation) {
+        try {
+            Thread.sleep(pauseMs);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.failure("interrupted");
+        }
+        CompletableFuture<HttpResponse<InputStream>> sent = http.sendAsync(request, ApiClient::body);
         cancellation.whenRequested(() -> sent.cancel(true));
         try {
             HttpResponse<InputStream> response = sent.get();
@@ -199,7 +252,7 @@ public final class ApiClient implements AutoCloseable {
         } catch (IOException broken) {
             return unanswered(broken);
         }
-        String problem = problem(body);
+        String problem = errorField(body, "description");
         if (response.statusCode() == 401) {
             return CommandFailure.failure(
                     apiKey == null
@@ -213,13 +266,13 @@ public final class ApiClient implements AutoCloseable {
                 + response.statusCode() + firstLine(body));
     }
 
-    /** What the server says is wrong, null when it is something in between that answers, in its own words. */
-    private static @Nullable String problem(byte[] body) {
+    /** A field of the server's error; null when it is something in between that answers, in its own words. */
+    private static @Nullable String errorField(byte[] body, String name) {
         try {
             return Json.parse(body) instanceof Value.Struct envelope
                             && envelope.get("error") instanceof Value.Struct error
-                            && error.get("description") instanceof Value.Text description
-                    ? description.value()
+                            && error.get(name) instanceof Value.Text text
+                    ? text.value()
                     : null;
         } catch (MalformedException notJson) {
             return null;

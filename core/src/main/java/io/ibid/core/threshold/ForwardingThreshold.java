@@ -15,7 +15,9 @@ public enum ForwardingThreshold implements Threshold {
     /** Idle connections that a server keeps to each other server. */
     IDLE_MEMBER_CONNECTIONS(Range.limit(256)),
     /** Time for which an idle connection to another server is kept. It is shorter than that server's idle timeout. */
-    IDLE_MEMBER_CONNECTION_MS(Range.limit(10_000));
+    IDLE_MEMBER_CONNECTION_MS(Range.limit(10_000)),
+    /** Time for which a command repeats a request that a cluster has refused as unavailable. */
+    CLIENT_RETRY_MS(Range.limit(30_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -11,8 +11,10 @@ public final class Readiness {
 
     private final Databases databases;
     private final Drain drain;
+    private final boolean isInCluster;
 
-    public Readiness(Databases databases, Drain drain) {
+    public Readiness(Databases databases, Drain drain, boolean isInCluster) {
+        this.isInCluster = isInCluster;
         this.databases = databases;
         this.drain = drain;
     }
@@ -34,6 +36,9 @@ public final class Readiness {
                 .anyMatch(database -> database.open().isReadOnly())) {
             return "read-only";
         }
-        return databases.isServed(exchange.databaseId()) ? READY : "starting";
+        if (databases.isServed(exchange.databaseId())) {
+            return READY;
+        }
+        return isInCluster ? "no-leader" : "starting";
     }
 }

@@ -64,10 +64,10 @@ public final class Login {
 
     /** The id of the database whose leader must serve a login. The body is kept for {@link #login}, which reports what is wrong with it. */
     public static String databaseOf(Exchange exchange, Databases databases) throws InterruptedException {
+        RequestBody.buffer(exchange.request(), new Limit(LOGIN_REQUEST_BYTES, null), Login::invalidBody);
         if (exchange.namesDatabase()) {
             return exchange.databaseId();
         }
-        RequestBody.buffer(exchange.request(), new Limit(LOGIN_REQUEST_BYTES, null), Login::invalidBody);
         return Objects.requireNonNullElse(databases.resolveCurrent(databaseId(body(exchange))), exchange.databaseId());
     }
 

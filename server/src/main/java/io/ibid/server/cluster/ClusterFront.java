@@ -28,7 +28,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -55,7 +54,9 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     private final LongAdder forwardedRequests = new LongAdder();
     private final Deque<Runnable> ports = new ConcurrentLinkedDeque<>();
 
-    // Both are set by open.
+    private volatile boolean isStopping;
+
+    // Both are set before the cluster learns of this server.
     private volatile String address = "";
     private volatile String url = "";
 
@@ -81,7 +82,13 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
 
     /** The filter of the port for clients that forwards requests. */
     public Filter forwarding(Predicate<Exchange> isOperator) {
-        return new Forwarding(databases, leaders, headers, connections, isOperator, forwardedRequests);
+        return new Forwarding(
+                databases, leaders, headers, connections, isOperator, () -> isStopping, forwardedRequests);
+    }
+
+    /** Ends the forwarded live queries, which a drain would wait for in vain. */
+    public void endStreams() {
+        isStopping = true;
     }
 
     public DeviceRouter devices() {
@@ -117,12 +124,18 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
         cluster.join(this);
     }
 
-    /** Nobody can dial a wildcard address, so the address of this machine's name stands for it. */
+    /** Nobody can dial a wildcard address, so an address of this machine stands for it. */
     private static String reachable(String host, int port) {
         try {
             boolean isWildcard = InetAddress.getByName(host).isAnyLocalAddress();
-            return new PeerAddress(isWildcard ? InetAddress.getLocalHost().getHostAddress() : host, port).toString();
-        } catch (UnknownHostException e) {
+            return new PeerAddress(
+                            isWildcard
+                                    ? ForwardedHeaders.address(MachineAddress.find(), port)
+                                            .host()
+                                    : host,
+                            port)
+                    .toString();
+        } catch (IOException e) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_LISTEN_FAILED,
                     "cannot find the address of this machine (" + e.getMessage()

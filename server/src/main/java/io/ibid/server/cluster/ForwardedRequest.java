@@ -3,27 +3,26 @@ package io.ibid.server.cluster;
 import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
-import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Limit;
+import io.ibid.server.http.Limits;
 import io.ibid.server.http.RequestBody;
-import io.ibid.server.http.TimedOutput;
 import io.ibid.server.routing.Exchange;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Passes one request to a leader, and its response back. Confined to the connection's thread.
@@ -37,8 +36,10 @@ final class ForwardedRequest {
 
     /** How far the present attempt has come. */
     private enum Phase {
-        /** The leader lacks some of the request, and the client's body is untouched or buffered. */
-        OFFERING,
+        /** The leader has not seen the request, or has refused it as misdirected. */
+        UNSENT,
+        /** The leader has only the head, which is enough for a route that ignores its body. */
+        ANNOUNCED,
         /** The leader lacks some of the body, which cannot be read again. */
         UPLOADING,
         /** The leader may have run the request. */
@@ -51,10 +52,17 @@ final class ForwardedRequest {
     private final RouteKind kind;
     private final ForwardedHeaders headers;
     private final MemberConnections connections;
-    private Phase phase = Phase.OFFERING;
+    private final BooleanSupplier isStopping;
+    private Phase phase = Phase.UNSENT;
     private long sentAtNs;
 
-    ForwardedRequest(Exchange exchange, RouteKind kind, ForwardedHeaders headers, MemberConnections connections) {
+    ForwardedRequest(
+            Exchange exchange,
+            RouteKind kind,
+            ForwardedHeaders headers,
+            MemberConnections connections,
+            BooleanSupplier isStopping) {
+        this.isStopping = isStopping;
         this.exchange = exchange;
         this.kind = kind;
         this.headers = headers;
@@ -68,36 +76,46 @@ final class ForwardedRequest {
      * @throws Refusal 504 if the request may have written, 503 if it has not but cannot be repeated
      */
     int sendTo(String leader) throws IOException {
-        phase = Phase.OFFERING;
+        phase = Phase.UNSENT;
         byte[] buffered = RequestBody.buffered(exchange.request());
         try (MemberConnections.Lease lease = connections.lease(leader, exchange.databaseId())) {
             MemberConnection connection = lease.connection();
             connection.whileSilent(HTTP_CLIENT_WATCH_MS.intValue(), () -> onSilence(connection));
             MemberResponse response = buffered != null ? sendWhole(connection, buffered) : stream(connection);
             if (response.status() == ForwardedHeaders.MISDIRECTED) {
-                phase = Phase.OFFERING;
+                phase = Phase.UNSENT;
                 throw new IOException("it does not lead yet, or no longer");
             }
             relay(response, lease);
             return response.status();
         } catch (IOException e) {
-            if (phase == Phase.OFFERING || (phase == Phase.SENT && buffered != null && !RouteKind.mayWrite(exchange))) {
+            boolean isBodyAtHand =
+                    phase != Phase.RELAYING && (buffered != null || phase.compareTo(Phase.UPLOADING) < 0);
+            if (isBodyAtHand && !mayHaveWritten()) {
                 throw e;
             }
             throw failure(e);
         }
     }
 
+    private boolean mayHaveWritten() {
+        return switch (phase) {
+            case UNSENT, UPLOADING -> false;
+            case ANNOUNCED -> (kind == RouteKind.OTHER || kind == RouteKind.OPERATOR) && RouteKind.mayWrite(exchange);
+            case SENT, RELAYING -> RouteKind.mayWrite(exchange);
+        };
+    }
+
     private RuntimeException failure(IOException cause) {
         if (phase == Phase.RELAYING) {
             return new CloseConnectionException("the forwarded response is incomplete", cause);
         }
-        String problem = "the connection to the leader of the database " + exchange.databaseId() + " was lost ("
+        return (mayHaveWritten() ? Failure.outcomeUnknown(lost(cause)) : Failure.unavailable(lost(cause))).refusal();
+    }
+
+    private String lost(IOException cause) {
+        return "the connection to the leader of the database " + exchange.databaseId() + " was lost ("
                 + cause.getMessage() + ")";
-        return (phase == Phase.SENT && RouteKind.mayWrite(exchange)
-                        ? Failure.outcomeUnknown(problem)
-                        : Failure.unavailable(problem))
-                .refusal();
     }
 
     /** A client that leaves closes the connection to the leader, which then cancels the statement. */
@@ -112,6 +130,13 @@ final class ForwardedRequest {
         }
         if (exchange.client().isGone()) {
             throw new ClientGoneException();
+        }
+        endStreamIfStopping(connection);
+    }
+
+    private void endStreamIfStopping(MemberConnection connection) {
+        if (kind == RouteKind.STREAM && phase == Phase.RELAYING && isStopping.getAsBoolean()) {
+            connection.abort("this server is stopping");
         }
     }
 
@@ -144,14 +169,14 @@ final class ForwardedRequest {
         RequestHead head = length < 0
                 ? head().add("Transfer-Encoding", "chunked")
                 : head().add("Content-Length", Long.toString(length));
-        // A route that ignores its body runs on the head alone.
-        boolean runsOnHead = !exchange.request().prologue().method().equals(Method.POST);
-        if (runsOnHead) {
-            markSent();
-        }
+        phase = Phase.ANNOUNCED;
         connection.send(head.add("Expect", "100-continue").bytes());
         MemberResponse response = MemberResponse.read(connection.reader());
         if (response.status() != 100) {
+            if (response.status() != ForwardedHeaders.MISDIRECTED) {
+                RequestBody.refuse(exchange.request());
+                exchange.response().header(HeaderValues.CONNECTION_CLOSE);
+            }
             return response;
         }
         phase = Phase.UPLOADING;
@@ -162,12 +187,19 @@ final class ForwardedRequest {
             // The leader may have said why before it closed the connection.
             return MemberResponse.read(connection.reader());
         }
-        exchange.response().headers().remove(HeaderNames.CONNECTION);
+        if (phase == Phase.SENT) {
+            exchange.response().headers().remove(HeaderNames.CONNECTION);
+        }
         return MemberResponse.read(connection.reader());
     }
 
+    /** Stops beyond the limit, by when the leader has refused the body. */
     private void upload(MemberConnection connection, long length) throws IOException {
-        RequestBody.Raw body = RequestBody.raw(exchange.request(), exchange.limits());
+        Limits limits = exchange.limits();
+        boolean isFile = kind == RouteKind.UPLOAD || kind == RouteKind.IMPORT;
+        Limit limit = isFile ? limits.formBytes() : limits.bodyBytes();
+        RequestBody.Raw body =
+                RequestBody.raw(exchange.request(), limit, isFile ? limits::attachmentTooLarge : limits::bodyTooLarge);
         byte[] piece = new byte[PIECE_BYTES];
         long total = 0;
         for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
@@ -179,6 +211,9 @@ final class ForwardedRequest {
                 connection.send(Arrays.copyOf(piece, count));
             } else if (count > 0) {
                 connection.send(chunkSize(count), Arrays.copyOf(piece, count), LINE_END);
+            }
+            if (length < 0 && limit.isExceededBy(total)) {
+                return;
             }
         }
         if (length < 0) {
@@ -196,8 +231,7 @@ final class ForwardedRequest {
         long length = response.length();
         boolean hasBody = !exchange.isHead() && response.status() != 304;
         InputStream body = hasBody ? response.body(lease.connection().reader()) : InputStream.nullInputStream();
-        boolean isReusable =
-                phase == Phase.SENT && response.keepsConnection() && RequestBody.buffered(exchange.request()) != null;
+        boolean isReusable = phase == Phase.SENT && response.keepsConnection();
         byte[] whole =
                 !hasBody || (length >= 0 && !FORWARDED_BUFFER_BYTES.isExceededBy(length)) ? body.readAllBytes() : null;
         ServerResponse out = begin(response);
@@ -206,7 +240,7 @@ final class ForwardedRequest {
         } else if (whole != null) {
             out.send(whole);
         } else {
-            copy(body, out);
+            copy(body, out, lease.connection(), kind == RouteKind.STREAM && response.status() == 200);
         }
         if (isReusable) {
             lease.recycle();
@@ -226,21 +260,23 @@ final class ForwardedRequest {
         if (phase == Phase.SENT && response.length() < 0 && !response.keepsConnection()) {
             exchange.client().begin(); // a stream of events, which may be silent for long
         }
-        if (exchange.client().hasBegun() || (phase != Phase.SENT && !response.keepsConnection())) {
+        if (exchange.client().hasBegun()) {
             out.header(HeaderValues.CONNECTION_CLOSE);
         }
         phase = Phase.RELAYING;
         return out;
     }
 
-    /** The output is closed only after a complete body, since closing it sends the last chunk. */
-    private static void copy(InputStream body, ServerResponse response) throws IOException {
-        OutputStream out = new TimedOutput(response.outputStream(), HTTP_WRITE_TIMEOUT_MS);
-        byte[] piece = new byte[PIECE_BYTES];
-        for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
-            out.write(piece, 0, count);
-            out.flush();
+    private void copy(InputStream body, ServerResponse out, MemberConnection connection, boolean isLiveQuery)
+            throws IOException {
+        ResponseRelay relay = new ResponseRelay(out);
+        try {
+            relay.copy(body, () -> endStreamIfStopping(connection));
+        } catch (IOException e) {
+            if (!isLiveQuery) {
+                throw e;
+            }
+            relay.endEventsWith(Failure.unavailable(lost(e)));
         }
-        out.close();
     }
 }

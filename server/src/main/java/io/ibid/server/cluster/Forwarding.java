@@ -8,6 +8,7 @@ import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** On the port for clients: runs a request here if this server leads its database, and forwards it otherwise. Precedes authentication. */
@@ -17,6 +18,7 @@ final class Forwarding implements Filter {
     private final ForwardedHeaders headers;
     private final MemberConnections connections;
     private final Predicate<Exchange> isOperator;
+    private final BooleanSupplier isStopping;
     private final LongAdder forwarded;
 
     Forwarding(
@@ -25,7 +27,9 @@ final class Forwarding implements Filter {
             ForwardedHeaders headers,
             MemberConnections connections,
             Predicate<Exchange> isOperator,
+            BooleanSupplier isStopping,
             LongAdder forwarded) {
+        this.isStopping = isStopping;
         this.databases = databases;
         this.leaders = leaders;
         this.headers = headers;
@@ -52,7 +56,7 @@ final class Forwarding implements Filter {
     }
 
     private void serve(Exchange exchange, RouteKind kind, Runnable next) throws InterruptedException {
-        ForwardedRequest request = new ForwardedRequest(exchange, kind, headers, connections);
+        ForwardedRequest request = new ForwardedRequest(exchange, kind, headers, connections, isStopping);
         while (leaders.reach(exchange.databaseId(), request::sendTo)
                 instanceof Leaders.Found.Here<Integer>(Term term)) {
             if (new Fence(exchange, kind, term).tryRun(next)) {

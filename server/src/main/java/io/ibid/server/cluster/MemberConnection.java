@@ -85,7 +85,11 @@ final class MemberConnection implements AutoCloseable {
 
     /** Runs a task in the reading thread whenever it has waited for this long; never if the period is 0. The task may throw. */
     void whileSilent(int periodMs, Runnable task) throws IOException {
-        socket().setSoTimeout(periodMs);
+        try {
+            socket().setSoTimeout(periodMs);
+        } catch (IOException e) {
+            throw explained(e);
+        }
         onSilence = task;
     }
 

@@ -24,6 +24,8 @@ enum RouteKind {
     LOGIN,
     /** May commit several times after it has read its body. */
     IMPORT,
+    /** Has a body that may be as large as an attachment. */
+    UPLOAD,
     OTHER;
 
     private static final Set<String> READING_POSTS = Set.of("find", "findbyid", "count", "observe", "login");
@@ -41,6 +43,7 @@ enum RouteKind {
             case "observe" -> STREAM;
             case "login" -> LOGIN;
             case "import" -> IMPORT;
+            case "upload" -> UPLOAD;
             case "metrics", "audit" -> exchange.namesDatabase() ? OTHER : OPERATOR;
             case "backup" -> BackupHandler.namesWholeServer(exchange, databases) ? OPERATOR : OTHER;
             default -> OTHER;

@@ -63,16 +63,23 @@ public final class RequestBody {
         return request.context().get(Buffered.class).map(Buffered::bytes).orElse(null);
     }
 
+    /** The body will not be read. If the connection is closed after the response, it is discarded first, unless the client holds it back. */
+    public static void refuse(ServerRequest request) {
+        if (!request.headers().contains(HeaderValues.EXPECT_100)) {
+            request.context().register(new Unread(open(request)));
+        }
+    }
+
     /** Opens a body to pass it on. If the connection is closed after the response, its rest is discarded first. */
-    public static Raw raw(ServerRequest request, Limits limits) {
+    public static Raw raw(ServerRequest request, Limit limit, Supplier<Failure> tooLarge) {
         InputStream in = open(request);
-        ChunkLimit.expect(limits.payloadBytes().value());
+        ChunkLimit.expect(limit.value());
         request.context().register(new Unread(in));
         return piece -> {
             try {
                 return in.read(piece);
             } catch (IOException | RuntimeException e) {
-                throw closing(isHuge(e) ? limits.bodyTooLarge() : malformed());
+                throw closing(isHuge(e) ? tooLarge.get() : malformed());
             }
         };
     }

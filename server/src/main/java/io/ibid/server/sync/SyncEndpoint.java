@@ -73,7 +73,8 @@ public final class SyncEndpoint {
         try {
             FrameReader reader = new FrameReader();
             reader.open(frame);
-            String named = reader.next() instanceof Message.Hello hello ? databases.resolve(hello.databaseId()) : null;
+            String named =
+                    reader.next() instanceof Message.Hello hello ? databases.resolveCurrent(hello.databaseId()) : null;
             return named != null ? named : databases.mainId();
         } catch (IbidException | Refusal unusable) {
             return databases.mainId();

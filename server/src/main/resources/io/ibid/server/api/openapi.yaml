@@ -803,8 +803,8 @@ components:
       description: '`http/too-many-requests`: a rate limit is reached, or a restricted credential has too many live queries.'
       headers: &retryAfter {Retry-After: {description: Seconds to wait., schema: {type: integer}}}
       content: *failure
-    Unavailable: {description: 'The server is busy or stopping, or the database is not open.', headers: *retryAfter, content: *failure}
-    Failed: {description: 'Any other failure. After `store/backend`, a write may or may not have happened.', content: *failure}
+    Unavailable: {description: 'The server is busy or stopping, or the database is not open or has no leader.', headers: *retryAfter, content: *failure}
+    Failed: {description: 'Any other failure. After `store/backend` or `cluster/outcome-unknown` (504), a write may or may not have happened.', content: *failure}
 
   schemas:
 
@@ -1288,7 +1288,7 @@ components:
     Readiness:
       type: object
       required: [status]
-      properties: {status: {type: string, enum: [ready, starting, draining, read-only]}}
+      properties: {status: {type: string, enum: [ready, starting, no-leader, draining, read-only]}}
     SettingList:
       type: object
       required: [settings]
@@ -1304,7 +1304,9 @@ components:
     AuditPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: '#/components/schemas/AuditEntry'}}}
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/AuditEntry'}}
+        unreachableServers: {type: array, items: {type: string}, description: 'The servers of a cluster whose entries are missing, if any.'}
     AuditEntry:
       type: object
       required: [id, time, actor, address, database, action, outcome, details]

@@ -13,6 +13,7 @@ export const keyRejection = createStore(null);
 
 const DISCONNECTED = 'console/disconnected';
 const REPEATED = 'http/repeated-request';
+const OUTCOME_UNKNOWN = 'cluster/outcome-unknown';
 
 export class ApiError extends Error {
   /**
@@ -33,9 +34,9 @@ export class ApiError extends Error {
     return this.status === 401 || this.status === 403;
   }
 
-  /** Whether the connection broke, so that a write may or may not have happened. */
+  /** Whether the connection broke or a cluster lost its leader, so that a write may or may not have happened. */
   get isOutcomeUnknown() {
-    return this.isDisconnected || this.code === REPEATED;
+    return this.isDisconnected || this.code === REPEATED || this.code === OUTCOME_UNKNOWN;
   }
 
   /** Whether the same request may succeed later. */

@@ -1,7 +1,13 @@
 package io.ibid.server.cluster;
 
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
@@ -19,6 +25,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -30,15 +37,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.net.http.HttpRequest.BodyPublishers;
+
 /** Servers in this process whose leaders the test chooses. In place of a log, each leader opens the same folder. */
 final class FakeCluster implements AutoCloseable {
     private final Path data;
@@ -49,14 +55,23 @@ final class FakeCluster implements AutoCloseable {
     private final Map<String, OpenDatabase> open = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable ApiKey> operatorKey = new AtomicReference<>();
 
-    final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** Of the databases that are opened from now on. */
- volatile @Nullable SharedKey sharedKey;
+    volatile @Nullable SharedKey sharedKey;
 
- FakeCluster(Path data) {
+    FakeCluster(Path data) {
         this.data = data;
         ids.add("demo");
+    }
+
+    /** Time limits under which nothing gives up because this machine is busy. */
+    static Tuning patient() {
+        return Tuning.production()
+                .with(LEADER_WAIT_MS, 60_000)
+                .with(MEMBER_TIMEOUT_MS, 60_000)
+                .with(LEADER_RELEASE_MS, 60_000);
     }
 
     Node start(Consumer<ServerOptions> configure) throws IOException {
@@ -78,7 +93,10 @@ final class FakeCluster implements AutoCloseable {
         }
         if (next != null) {
             leaders.put(id, next);
-            open.put(id, OpenDatabase.open(DatabaseOptions.server(data.resolve(id), id).sharing(sharedKey)));
+            open.put(
+                    id,
+                    OpenDatabase.open(
+                            DatabaseOptions.server(data.resolve(id), id).sharing(sharedKey)));
             next.member.serve(open.get(id), next);
         }
     }
@@ -117,7 +135,8 @@ final class FakeCluster implements AutoCloseable {
 
         /** The body has single quotes in place of JSON's double ones. */
         HttpResponse<String> call(String method, String path, String body) {
-            return send(request(path, RealServer.KEY).method(method, BodyPublishers.ofString(body.replace('\'', '"')))).join();
+            return send(request(path, RealServer.KEY).method(method, BodyPublishers.ofString(body.replace('\'', '"'))))
+                    .join();
         }
 
         HttpResponse<String> get(String path) {
@@ -129,7 +148,8 @@ final class FakeCluster implements AutoCloseable {
         }
 
         HttpRequest.Builder statement(String credential, String statement) {
-            return request("/api/v5/store/execute", credential).POST(BodyPublishers.ofString(RealServer.body(statement, "{}")));
+            return request("/api/v5/store/execute", credential)
+                    .POST(BodyPublishers.ofString(RealServer.body(statement, "{}")));
         }
 
         CompletableFuture<HttpResponse<String>> begin(String statement) {
@@ -171,7 +191,10 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public void handOver() {
-            resignTo(nodes.stream().filter(other -> !other.equals(this)).findFirst().orElse(this));
+            resignTo(nodes.stream()
+                    .filter(other -> !other.equals(this))
+                    .findFirst()
+                    .orElse(this));
         }
 
         @Override
@@ -189,13 +212,17 @@ final class FakeCluster implements AutoCloseable {
         }
 
         @Override
-public Value describe(boolean allDatabases, boolean hashes) { throw new UnsupportedOperationException(); }
+        public Value describe(boolean allDatabases, boolean hashes) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public Value describeReplicas(boolean hashes) { throw new UnsupportedOperationException(); }
+        @Override
+        public Value describeReplicas(boolean hashes) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public void refresh() {}
+        @Override
+        public void refresh() {}
 
         @Override
         public @Nullable String leaderOf(String databaseId) {

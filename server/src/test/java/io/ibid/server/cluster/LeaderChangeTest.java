@@ -1,5 +1,19 @@
 package io.ibid.server.cluster;
 
+import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
+import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static io.ibid.server.RealServer.KEY;
+import static io.ibid.server.cluster.FakeCluster.await;
+import static io.ibid.server.cluster.FakeCluster.count;
+import static io.ibid.server.cluster.FakeCluster.field;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.helidon.http.WritableHeaders;
 import io.ibid.core.threshold.ForwardingThreshold;
 import io.ibid.core.threshold.Threshold;
@@ -13,13 +27,18 @@ import io.ibid.peer.transport.Logins;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.ServerAddress;
 import io.ibid.peer.transport.SharedKey;
+import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.auth.TestDevice;
+import io.ibid.server.cluster.FakeCluster.Node;
 import io.ibid.server.tls.ClusterTls;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.math.BigInteger;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
@@ -40,21 +59,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.ibid.server.RealServer.KEY;
-import static io.ibid.server.cluster.FakeCluster.await;
-import static io.ibid.server.cluster.FakeCluster.count;
-import static io.ibid.server.cluster.FakeCluster.field;
-import io.ibid.server.cluster.FakeCluster.Node;
-import io.ibid.server.filter.Rate;
-import java.net.http.HttpRequest.BodyPublishers;
 
 /** What clients and devices see when a leader is missing, mistaken, paused or replaced. */
 @Tag("slow")
@@ -74,8 +78,7 @@ class LeaderChangeTest {
 
     @BeforeEach
     void start() throws IOException {
-        // No request may give up because this machine is busy.
-        patient = Tuning.production().with(LEADER_WAIT_MS, 60_000).with(MEMBER_TIMEOUT_MS, 60_000).with(LEADER_RELEASE_MS, 60_000).recordingTo(coverage).install();
+        patient = FakeCluster.patient().recordingTo(coverage).install();
         cluster = new FakeCluster(data);
         leader = cluster.start(options -> {});
         front = cluster.start(options -> {});
@@ -90,7 +93,10 @@ class LeaderChangeTest {
     }
 
     private Tuning.Scope with(Threshold threshold, long value) {
-        return Tuning.production().with(threshold, value).recordingTo(coverage).install();
+        return FakeCluster.patient()
+                .with(threshold, value)
+                .recordingTo(coverage)
+                .install();
     }
 
     private long orders() {
@@ -112,7 +118,9 @@ class LeaderChangeTest {
     /** Leaves one idle connection to the leader, since a new one would wait in its handshake. */
     private void openConnection() throws InterruptedException {
         assertThat(front.execute(SELECT).statusCode()).isEqualTo(200);
-        await("the connection's return to the pool", () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
+        await(
+                "the connection's return to the pool",
+                () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
     }
 
     @Test
@@ -121,14 +129,15 @@ class LeaderChangeTest {
         try (Tuning.Scope scope = with(LEADER_WAIT_MS, 50)) {
             assertUnavailable(front.execute(INSERT));
         }
-        assertThat(front.get("/ready").statusCode()).isEqualTo(503);
+        assertThat(front.get("/ready").body()).contains("no-leader");
         for (String path : List.of("/health", "/metrics", "/api/v5/databases", "/api/v5/audit", "/")) {
             assertThat(front.get(path).statusCode()).as(path).isEqualTo(200);
         }
 
         List<CompletableFuture<HttpResponse<String>>> waiting = List.of(front.begin(INSERT), leader.begin(INSERT));
         cluster.lead("demo", front);
-        assertThat(waiting).allSatisfy(response -> assertThat(response.join().statusCode()).isEqualTo(200));
+        assertThat(waiting)
+                .allSatisfy(response -> assertThat(response.join().statusCode()).isEqualTo(200));
         assertThat(orders()).isEqualTo(2);
         assertThat(leader.get("/ready").statusCode()).isEqualTo(200);
     }
@@ -162,10 +171,13 @@ class LeaderChangeTest {
         for (Node node : List.of(leader, front)) {
             assertUnavailable(node.execute(SELECT));
             assertUnavailable(node.execute("INSERT INTO orders DOCUMENTS ({'_id': 1})"));
-            assertUnavailable(node.send(node.statement("a key that the next leader may know", SELECT)).join());
+            assertUnavailable(node.send(node.statement("a key that the next leader may know", SELECT))
+                    .join());
             assertUnavailable(node.get("/api/v5/keys"));
             assertUnavailable(node.call("POST", "/api/v5/store/observe", "{'statement':'" + SELECT + "'}"));
-            assertThat(node.call("POST", "/api/v5/store/count", "{'collection':'orders','query':'true'}").statusCode()).isEqualTo(503);
+            assertThat(node.call("POST", "/api/v5/store/count", "{'collection':'orders','query':'true'}")
+                            .statusCode())
+                    .isEqualTo(503);
             assertUnknown(node.execute("DELETE FROM orders WHERE _id = 2"));
         }
     }
@@ -183,14 +195,29 @@ class LeaderChangeTest {
 
     @Test
     void an_idle_connection_that_the_leader_has_closed_is_recognised() throws Exception {
-        try (
-                MemberConnection connection = new MemberConnection(leader.link.address())) {
+        try (MemberConnection connection = new MemberConnection(leader.link.address())) {
             connection.connect(new ClusterTls(leader.secret("internal TLS")));
-            connection.send(new RequestHead("GET", "/health").add("Host", "a").add("Ibid-Client", "server").bytes());
+            connection.send(new RequestHead("GET", "/health")
+                    .add("Host", "a")
+                    .add("Ibid-Client", "server")
+                    .bytes());
             MemberResponse.read(connection.reader()).body(connection.reader()).readAllBytes();
             assertThat(connection.isStale()).isFalse();
             leader.link.cut();
             await("the end of the connection", connection::isStale);
+        }
+    }
+
+    @Test
+    void a_request_to_a_silent_server_fails_with_the_reason() throws InterruptedException {
+        openConnection();
+        leader.link.holdsRequests = true;
+        try (Tuning.Scope scope = with(MEMBER_TIMEOUT_MS, 50)) {
+            for (String connection : List.of("from the pool", "new")) {
+                assertThatThrownBy(() -> front.member.get(leader.link.address(), "/health", Duration.ofMillis(50)))
+                        .as(connection)
+                        .hasMessageEndingWith("no response within 50 ms");
+            }
         }
     }
 
@@ -232,13 +259,15 @@ class LeaderChangeTest {
                 }
             }
         };
-        List<Thread> writers = Stream.generate(() -> Thread.startVirtualThread(writer)).limit(4).toList();
+        List<Thread> writers = Stream.generate(() -> Thread.startVirtualThread(writer))
+                .limit(4)
+                .toList();
         List<Runnable> changes = List.of(
                 () -> cluster.lead("demo", front),
                 () -> cluster.lead("demo", leader),
                 () -> leader.server.drain(Duration.ZERO, Duration.ofSeconds(60)),
                 () -> isDone.set(true));
-        try (Tuning.Scope scope = Tuning.production().with(FORMER_LEADER_SILENCE_MS, 60_000).with(LEADER_WAIT_MS, 60_000).with(LEADER_RELEASE_MS, 60_000).with(MEMBER_TIMEOUT_MS, 60_000).install()) {
+        try (Tuning.Scope scope = with(FORMER_LEADER_SILENCE_MS, 60_000)) {
             for (Runnable change : changes) {
                 int before = acknowledged.get();
                 await("more writes", () -> acknowledged.get() > before + 10);
@@ -263,6 +292,36 @@ class LeaderChangeTest {
         assertThat(new String(events.body().readAllBytes(), UTF_8)).contains("store/closed");
     }
 
+    @Test
+    void a_forwarded_live_query_ends_with_an_error_when_the_leader_is_lost_or_the_forwarder_drains() throws Exception {
+        for (Runnable end :
+                List.<Runnable>of(leader.link::cut, () -> front.server.drain(Duration.ZERO, Duration.ofDays(1)))) {
+            HttpRequest observe = front.request("/api/v5/store/observe", KEY)
+                    .POST(BodyPublishers.ofString(RealServer.body(SELECT, "{}")))
+                    .build();
+            BufferedReader events = new BufferedReader(new InputStreamReader(
+                    cluster.client.send(observe, BodyHandlers.ofInputStream()).body(), UTF_8));
+            assertThat(List.of(events.readLine(), events.readLine())).endsWith("");
+            end.run();
+            assertThat(events.lines().filter(line -> line.startsWith("data: ")))
+                    .singleElement()
+                    .asString()
+                    .contains("cluster/unavailable");
+        }
+    }
+
+    @Test
+    void an_upload_that_loses_its_leader_half_way_has_certainly_written_nothing() throws Exception {
+        try (RawConnection client = new RawConnection(front.server.port())) {
+            client.send("POST /api/v5/store/execute HTTP/1.1\r\nHost: a\r\nAuthorization: " + KEY
+                    + "\r\nExpect: 100-continue\r\nContent-Length: 10000000\r\n\r\n");
+            assertThat(client.response()).startsWith("HTTP/1.1 100");
+            leader.link.cut();
+            client.send(" ".repeat(10_000_000));
+            assertThat(client.response()).startsWith("HTTP/1.1 503").contains("Retry-After");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"websocket", "tcp", "tls"})
     void a_forwarded_device_redials_when_its_leader_is_paused_and_replaced(String transport) throws Exception {
@@ -271,9 +330,11 @@ class LeaderChangeTest {
             cluster.sharedKey = SharedKey.parse(SharedKey.generatePem());
             cluster.lead("demo", leader);
         }
-        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo").sharing(cluster.sharedKey))) {
+        try (OpenDatabase device =
+                OpenDatabase.open(DatabaseOptions.peer(null, "demo").sharing(cluster.sharedKey))) {
             connect(device, transport.equals("websocket") ? front.member.url() : peerPort);
-            front.execute("INSERT INTO orders DOCUMENTS ({'large': '" + new BigInteger(1_000_000, new Random(1)).toString(16) + "'})");
+            front.execute("INSERT INTO orders DOCUMENTS ({'large': '"
+                    + new BigInteger(1_000_000, new Random(1)).toString(16) + "'})");
             device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
             await("sync through the forwarder", () -> orders() == 2 && count(device, "orders") == 2);
 
@@ -281,7 +342,9 @@ class LeaderChangeTest {
             leader.link.holdsResponses = true;
             cluster.lead("demo", front);
             device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
-            await("the end of the tunnel", () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
+            await(
+                    "the end of the tunnel",
+                    () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
             await("sync with the new leader", () -> orders() == 3);
         }
     }
@@ -292,7 +355,8 @@ class LeaderChangeTest {
         for (Node entry : List.of(leader, front)) {
             try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "shop"))) {
                 long before = count(cluster.database("shop"), "orders");
-                device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+                device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                        .close();
                 connect(device, entry.member.url());
                 await("the device's write", () -> count(cluster.database("shop"), "orders") == before + 1);
             }
@@ -313,8 +377,9 @@ class LeaderChangeTest {
         TestDevice device = new TestDevice();
         String challenge = field(front.get("/_ditto/auth/cert"), "challenge");
         long issuedBy = System.currentTimeMillis();
-        String login = "{'databaseID':'demo','provider':'%s','token':'any','challenge':'%s','signature':'%s','peerKey':'%s'}"
-                .formatted(Logins.DEVELOPMENT, challenge, device.sign(challenge), device.peerKey);
+        String login =
+                "{'databaseID':'demo','provider':'%s','token':'any','challenge':'%s','signature':'%s','peerKey':'%s'}"
+                        .formatted(Logins.DEVELOPMENT, challenge, device.sign(challenge), device.peerKey);
         assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(200);
         assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(401);
         await("the next millisecond", () -> System.currentTimeMillis() > issuedBy);
@@ -325,7 +390,10 @@ class LeaderChangeTest {
     @Test
     void an_exposed_forwarder_marks_its_requests_so_that_they_get_no_development_login() {
         BiFunction<Boolean, String, String> head = (isExposed, host) -> new String(
-                new ForwardedHeaders(isExposed).head("GET", "/", WritableHeaders.create(), new PeerAddress(host, 1), "demo").bytes(), UTF_8);
+                new ForwardedHeaders(isExposed)
+                        .head("GET", "/", WritableHeaders.create(), new PeerAddress(host, 1), "demo")
+                        .bytes(),
+                UTF_8);
         assertThat(head.apply(true, "192.0.2.1")).contains("\r\nVia: ");
         assertThat(head.apply(false, "127.0.0.1")).doesNotContain("Via");
     }
@@ -339,9 +407,16 @@ class LeaderChangeTest {
         }
         openConnection();
         assertThat(front.execute(SELECT + " ".repeat(100_000)).statusCode()).isEqualTo(200);
-        await("a look at the idle connection", () -> !coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS}).toString().contains("never asked"));
+        await(
+                "a look at the idle connection",
+                () -> !coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS})
+                        .toString()
+                        .contains("never asked"));
         try (Tuning.Scope scope = with(IDLE_MEMBER_CONNECTION_MS, 0)) {
-            await("its expiry", () -> coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS}).isEmpty());
+            await(
+                    "its expiry",
+                    () -> coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS})
+                            .isEmpty());
         }
 
         leader.link.holdsRequests = true;
@@ -355,6 +430,7 @@ class LeaderChangeTest {
             cluster.lead("demo", front);
         }
         assertThat(read.join().statusCode()).isEqualTo(200);
-        assertThat(coverage.gaps(ForwardingThreshold.values())).isEmpty();
+        // ApiClientRetryTest has both sides of the last one.
+        assertThat(coverage.gaps(ForwardingThreshold.values())).containsExactly("CLIENT_RETRY_MS was never asked");
     }
 }

@@ -31,7 +31,9 @@ final class Link implements AutoCloseable {
             try {
                 while (true) {
                     Socket from = port.accept();
-                    Socket to = new Socket(InetAddress.getLoopbackAddress(), PeerAddress.parse(target.get()).port());
+                    Socket to = new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            PeerAddress.parse(target.get()).port());
                     sockets.addAll(List.of(from, to));
                     accepted.incrementAndGet();
                     Thread.startVirtualThread(() -> copy(from, to, () -> holdsRequests && (hasHeldRequest = true)));
@@ -44,10 +46,13 @@ final class Link implements AutoCloseable {
     }
 
     private static void copy(Socket from, Socket to, BooleanSupplier isHeld) {
-        try (from; to) {
+        try (from;
+                to) {
             to.setTcpNoDelay(true);
             byte[] piece = new byte[16 << 10];
-            for (int count = from.getInputStream().read(piece); count >= 0; count = from.getInputStream().read(piece)) {
+            for (int count = from.getInputStream().read(piece);
+                    count >= 0;
+                    count = from.getInputStream().read(piece)) {
                 while (isHeld.getAsBoolean() && !to.isClosed()) {
                     Thread.sleep(5);
                 }

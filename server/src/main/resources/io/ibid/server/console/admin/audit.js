@@ -4,7 +4,7 @@ import { formatTime } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
 import { href } from '../router.js';
-import { Badge, Button, Dialog, Empty, JsonTree, Page, Properties } from '../ui/index.js';
+import { Badge, Button, Dialog, Empty, JsonTree, Notice, Page, Properties } from '../ui/index.js';
 import { ResourceTable } from './parts.js';
 
 const PAGE_SIZE = 50;
@@ -18,7 +18,8 @@ const summaryOf = (details) => details.error ?? details.statement ?? details.nam
 /** The page that ends before the entry with this id, the newest first. It asks for one more entry, to learn whether an older page exists. */
 async function loadPage(before, signal) {
   const query = new URLSearchParams({ limit: PAGE_SIZE + 1, ...(before && { before }) });
-  return (await request(`api/v5/audit?${query}`, { signal })).items.toReversed();
+  const { items, unreachableServers } = await request(`api/v5/audit?${query}`, { signal });
+  return { entries: items.toReversed(), unreachableServers };
 }
 
 function Entry({ entry, onClose }) {
@@ -36,7 +37,8 @@ function Entry({ entry, onClose }) {
 export function Audit({ params: { before } }) {
   const [opened, setOpened] = useState(null);
   const loaded = useLoad((signal) => loadPage(before, signal), [before], { everyMs: before ? undefined : REFRESH_MS });
-  const page = { ...loaded, data: loaded.data?.slice(0, PAGE_SIZE) };
+  const page = { ...loaded, data: loaded.data?.entries.slice(0, PAGE_SIZE) };
+  const unreachable = loaded.data?.unreachableServers;
   const columns = [
     { title: 'Time', class: 'muted nowrap', cell: ({ time }) => formatTime(time) },
     { title: 'Outcome', cell: (entry) => html`<${Outcome} entry=${entry} />` },
@@ -52,11 +54,12 @@ export function Audit({ params: { before } }) {
   ];
   const paging = html`
     ${before && html`<${Button} icon="chevron-left" href=${href(['admin', 'audit'])}>Newest<//>`}
-    ${loaded.data?.length > PAGE_SIZE && html`<${Button} icon="chevron-right" href=${href(['admin', 'audit'], { before: page.data.at(-1).id })}>Older<//>`}
+    ${loaded.data?.entries.length > PAGE_SIZE && html`<${Button} icon="chevron-right" href=${href(['admin', 'audit'], { before: page.data.at(-1).id })}>Older<//>`}
   `;
   const empty = html`<${Empty} icon="list" title="Nothing has been recorded">Changes of keys, databases, indexes and settings appear here.<//>`;
   return html`
     <${Page} wide title="Audit log" description="Administrative acts and refused requests, the newest first." actions=${paging}>
+      ${unreachable && html`<${Notice} tone="warning">Entries may be missing, because these servers did not respond: ${unreachable.join(', ')}.<//>`}
       <${ResourceTable} label="Audit log" resource=${page} columns=${columns} rowKey=${({ id }) => String(id)} empty=${empty} />
       ${opened && html`<${Entry} entry=${opened} onClose=${() => setOpened(null)} />`}
     <//>

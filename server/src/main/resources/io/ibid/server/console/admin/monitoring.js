@@ -74,8 +74,10 @@ function withScrape({ latest, points }, scrape) {
 }
 
 async function extendHistory(signal) {
-  const text = await requestText('metrics', { signal });
-  history = withScrape(history, parseScrape(text, identity().database, Date.now() / 1000));
+  // In a cluster, only a path that names the database reaches its leader, which measures it.
+  const { database, isDatabaseInPath } = identity();
+  const text = await requestText(isDatabaseInPath ? 'metrics' : `${database}/metrics`, { signal });
+  history = withScrape(history, parseScrape(text, database, Date.now() / 1000));
   return history;
 }
 

@@ -4,6 +4,7 @@ import { can } from '../session.js';
 import { Empty, Forbidden, SideLink, SplitView } from '../ui/index.js';
 import { Audit } from './audit.js';
 import { Backup } from './backup.js';
+import { Cluster } from './cluster.js';
 import { Databases } from './databases.js';
 import { Feeds } from './feeds.js';
 import { Indexes } from './indexes.js';
@@ -17,6 +18,7 @@ import { Settings } from './settings.js';
 const GROUPS = {
   Operations: [
     { id: 'monitoring', title: 'Monitoring', icon: 'activity', role: 'read', component: Monitoring },
+    { id: 'cluster', title: 'Cluster', icon: 'server', role: 'operator', component: Cluster },
     { id: 'audit', title: 'Audit log', icon: 'list', role: 'admin', component: Audit },
     { id: 'backup', title: 'Backup', icon: 'archive', role: 'admin', component: Backup },
     { id: 'feeds', title: 'Change feeds', icon: 'plug', role: 'admin', component: Feeds },
