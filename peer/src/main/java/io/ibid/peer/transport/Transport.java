@@ -12,11 +12,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -202,21 +200,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /** Takes over a connection of a port that {@link #listenRaw} has opened. Does not block. */
-    public void attachTcp(Socket socket, Acceptor acceptor) {
-        incoming.accept(
-                PeerAddress.of((InetSocketAddress) socket.getLocalSocketAddress())
-                        .toString(),
-                socket,
-                acceptor);
-    }
-
-    /** Takes over the bytes of a TCP connection that another server of the cluster has accepted from {@code remote}. Does not block. */
-    public void attachTcp(MessagePipe bytes, InetSocketAddress remote, Acceptor acceptor) {
-        try {
-            incoming.accept("forwarded peer port", new PipeSocket(bytes, remote), acceptor);
-        } catch (SocketException e) {
-            throw new UncheckedIOException(e);
-        }
+    public void attachTcp(TcpConnection connection, Acceptor acceptor) {
+        incoming.accept("peer port", connection.socket, acceptor);
     }
 
     /**

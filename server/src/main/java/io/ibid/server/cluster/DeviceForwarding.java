@@ -8,6 +8,7 @@ import io.helidon.webserver.websocket.WsRouting;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsOpCode;
 import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.TcpConnection;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.sync.ByteTunnel;
 import io.ibid.server.sync.DeviceRouter;
@@ -77,7 +78,7 @@ final class DeviceForwarding implements DeviceRouter {
         PeerAddress client = ForwardedHeaders.address(device.getInetAddress(), device.getPort());
         switch (reach(databases.mainId(), TCP_PATH, WritableHeaders.create(), client)) {
             case Leaders.Found.Here<Tunnel>(Term term) ->
-                term.database().open().sync().attachTcp(device);
+                term.database().open().sync().attachTcp(new TcpConnection(device));
             case Leaders.Found.Elsewhere<Tunnel>(Tunnel tunnel) -> {
                 try (tunnel;
                         device) {
@@ -129,7 +130,7 @@ final class DeviceForwarding implements DeviceRouter {
                         throw ForwardedHeaders.misdirected(id).ofUpgrade();
                     }
                     InetSocketAddress client = ForwardedHeaders.clientSocket(upgrade);
-                    return pipe -> term.database().open().sync().attachTcp(pipe, client);
+                    return pipe -> term.database().open().sync().attachTcp(TcpConnection.carriedBy(pipe, client));
                 }));
     }
 }

@@ -22,12 +22,11 @@ import io.ibid.peer.transport.MessagePipe;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.PeerCredential;
 import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.TcpConnection;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.TrustedCertificates;
 import io.ibid.peer.transport.Wire;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -361,14 +360,9 @@ public final class SyncControl {
         transport.attachPeer(socket, link -> gate.admit(link, database.sync()::accept));
     }
 
-    /** Takes over a connection of the peer port, which in a cluster outlives the database. */
-    public void attachTcp(Socket socket) {
-        transport.attachTcp(socket, link -> gate.admit(link, database.sync()::accept));
-    }
-
-    /** Takes over the bytes of a connection that another server's peer port has accepted from {@code remote}. */
-    public void attachTcp(MessagePipe bytes, InetSocketAddress remote) {
-        transport.attachTcp(bytes, remote, link -> gate.admit(link, database.sync()::accept));
+    /** Takes over a connection of a cluster's peer port. */
+    public void attachTcp(TcpConnection connection) {
+        transport.attachTcp(connection, link -> gate.admit(link, database.sync()::accept));
     }
 
     private void open(String address) {
