@@ -18,9 +18,6 @@ final class Checkpointer implements Runnable {
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** However short the interval, a large database spends at most a fifth of its time on checkpoints. */
-    private static final int REST_PER_WORK = 4;
-
     private final String databaseId;
     private final Replica replica;
     private final Checkpoints checkpoints;
@@ -95,7 +92,8 @@ final class Checkpointer implements Runnable {
             attachments.collectGarbage(state.snapshot(), state.term(), releases);
         } finally {
             long end = System.nanoTime();
-            dueNanos = end + Math.max(interval.toNanos(), REST_PER_WORK * (end - start));
+            // However short the interval, a large database spends at most half its time on checkpoints.
+            dueNanos = end + Math.max(interval.toNanos(), end - start);
         }
     }
 }
