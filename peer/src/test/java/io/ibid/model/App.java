@@ -1,5 +1,6 @@
 package io.ibid.model;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
@@ -74,6 +75,12 @@ final class App {
     /** The tiniest sort would scan a thousand documents once for each row, which takes minutes. */
     static Tuning tinyTuning(long seed) {
         Tuning tuning = Tuning.tiny(seed).with(QueryThreshold.INDEX_SORT_BYTES, 16 << 10);
+        if (seed % 4 == 1) { // two peers then take the paths of a large server, and those of other seeds the plain ones
+            tuning = tuning.with(SyncThreshold.CROWD_SESSIONS, 0)
+                    .with(SyncThreshold.PINNED_IDS, 16)
+                    .with(SyncThreshold.INDEXED_BACKFILL_DOCUMENTS, 0)
+                    .with(SyncThreshold.SHORTLIST_DOCUMENTS, 10_000);
+        }
         // Some seeds extract and merge every document, so that the same model checks both ways of a backfill.
         return seed % 4 == 1 ? tuning.with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, 0) : tuning;
     }

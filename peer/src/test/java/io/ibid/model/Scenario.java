@@ -101,6 +101,7 @@ final class Scenario implements AutoCloseable {
     }
 
     private void finish() {
+        backfillFromNothing(synced.getLast());
         for (SyncedCollection collection : synced) {
             replicateFully(collection);
             collection.compareBodies(collection.follower);
@@ -214,6 +215,19 @@ final class Scenario implements AutoCloseable {
         note("%s subscribes to %s", collection.follower, filter.in(collection.name));
         collection.resubscribe(filter);
         collection.compare();
+    }
+
+    private void backfillFromNothing(SyncedCollection collection) {
+        collection.writer.require(new Statement("CREATE INDEX IF NOT EXISTS kinds ON " + collection.name + " (kind)"));
+        for (Condition filter : collection.workload.narrowFilters()) {
+            note("%s evicts all, and subscribes to %s", collection.follower, filter.in(collection.name));
+            collection.resubscribe(Condition.idIn(List.of("none")));
+            settle(collection);
+            collection.evictOnFollower(new Statement("EVICT FROM " + collection.name + " WHERE true"));
+            collection.resubscribe(filter);
+            execute(collection, List.of(collection.workload.upsert()));
+            settle(collection);
+        }
     }
 
     private void swapRoles(SyncedCollection collection) {

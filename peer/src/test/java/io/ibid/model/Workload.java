@@ -124,6 +124,11 @@ final class Workload {
         };
     }
 
+    /** Subscriptions that a sender can serve without a scan: by a few ids, and by an index on {@code kind}. */
+    List<Condition> narrowFilters() {
+        return List.of(Condition.idIn(List.of(id(), id(), id())), kindCondition());
+    }
+
     private Condition kindCondition() {
         int kind = random.nextInt(KINDS);
         return random.nextBoolean()

@@ -1,5 +1,7 @@
 package io.ibid.simulation;
 
+import static io.ibid.core.store.record.DocumentKey.SMALL_PEER_INFO;
+import io.ibid.core.mesh.PeerDescription;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.SyncEngine;
@@ -116,6 +118,50 @@ class FanoutTest {
         assertThat(deliveriesWhile(() -> lab.write(devices.get(1), t -> Lab.insert(t, "orders", "a", "shop", 2))))
                 .isEqualTo(2);
         assertThat(Lab.field(devices.get(2), "orders", "a", "shop")).isEqualTo("2");
+    }
+
+    @Test
+    void devices_that_report_small_peer_info_skip_commits_too_and_get_their_own_document() {
+        connectShops();
+        devices.forEach(device -> Lab.process(device)
+                .database()
+                .presence()
+                .introduce(new PeerDescription(device.address(), "Linux", "1", "{}")));
+        lab.run(2_000);
+        String id = devices.get(5).peerKey().toString();
+
+        assertThat(deliveriesWhile(() -> insertOrders(10, 5))).isEqualTo(10);
+        assertThat(deliveriesWhile(() -> lab.write(server, t -> Lab.set(t, SMALL_PEER_INFO, id, "note", "hello"))))
+                .isEqualTo(1);
+        assertThat(Lab.field(devices.get(5), SMALL_PEER_INFO, id, "note")).isEqualTo("hello");
+    }
+
+    @Test
+    void devices_that_write_at_once_do_not_get_each_others_commits_while_their_own_wait() {
+        connectShops();
+
+        assertThat(deliveriesWhile(() -> {
+                    devices.forEach(
+                            device -> lab.begin(device, t -> Lab.insert(t, "orders", device.address(), "shop", 1_000)));
+                    lab.run(1_000);
+                }))
+                .isEqualTo(DEVICES);
+        assertThat(devices).allMatch(device -> Lab.knows(server, "orders", device.address()));
+    }
+
+    @Test
+    void an_idle_link_carries_one_probe_of_the_server_and_its_response_in_each_interval() {
+        connectShops();
+        lab.run(2 * KEEPALIVE_MS);
+        insertOrders(1, 1_000);
+        lab.sent.clear();
+        lab.run(3 * KEEPALIVE_MS);
+
+        String address = devices.get(6).address();
+        assertThat(lab.sent.stream()
+                        .filter(frame -> frame.from().equals(address) || frame.to().equals(address))
+                        .map(frame -> frame.from().equals(address) + " " + frame.labels()))
+                .startsWith("false [CUT]", "true [ACK]", "false [PING]", "true [PING]", "false [PING]", "true [PING]");
     }
 
     @Test

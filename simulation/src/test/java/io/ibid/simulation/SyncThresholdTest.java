@@ -65,6 +65,11 @@ class SyncThresholdTest extends SessionScene {
         under(production, this::serverLeavesDuringProgressiveSync);
         under(production, this::twoProofsOfOneRestore);
         under(production, this::rangeThatTheReceiverLacks);
+        under(production, new NarrowedScanTest()::a_result_that_is_too_long_to_list_is_found_by_the_scan);
+        under(
+                production,
+                () -> new NarrowedScanTest()
+                        .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id = 'o3'"));
         tooManyNeeds();
 
         assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();

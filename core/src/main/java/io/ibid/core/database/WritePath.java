@@ -82,6 +82,7 @@ public final class WritePath implements Writer {
     }
 
     /** Any thread. As {@link #submit}, for a short decision that an earlier lock holder may run; see {@link Write#isShared}. */
+    @Override
     public void submitShared(Decision decision, Consumer<Decided> done) {
         request(new BackgroundWrite(this, decision, true, done));
     }

@@ -69,6 +69,11 @@ public interface Link {
         /** Everything queued so far has left; more may be sent. */
         void drained();
 
+        /** Any thread. If this returns false when the queue has become empty, the link may leave out {@link #drained}. */
+        default boolean awaitsDrain() {
+            return true;
+        }
+
         /** The link is about to close, for a cause that a diagnosis should name. Only the first call counts. */
         default void failing(ConnectionFailure failure) {}
 

@@ -11,8 +11,18 @@ import io.ibid.core.threshold.QueryThreshold;
  */
 final class FilterLimits implements Limits {
 
-    private int steps;
+    private final long extraSteps;
+    private long steps;
     private long memoryBytes;
+
+    FilterLimits() {
+        this(0);
+    }
+
+    /** @param extraSteps for a statement that tests many documents */
+    FilterLimits(long extraSteps) {
+        this.extraSteps = extraSteps;
+    }
 
     /** Begins with the next document. */
     void reset() {
@@ -21,7 +31,7 @@ final class FilterLimits implements Limits {
 
     @Override
     public void check() {
-        if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps)) {
+        if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps - extraSteps)) {
             throw new IbidException(
                     ErrorCode.QUERY_EXECUTION,
                     "evaluating the condition exceeds the limit of " + QueryThreshold.FILTER_STEPS.intValue()

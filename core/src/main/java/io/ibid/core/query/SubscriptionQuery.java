@@ -1,5 +1,13 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.IndexCatalogue;
+import io.ibid.core.error.IbidException;
+import java.util.function.Predicate;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.query.access.FieldUse;
@@ -49,6 +57,8 @@ public final class SubscriptionQuery implements RowFilter {
 
     /** What was implied is in parentheses there, so each operator may be two levels. */
     private static final int CANONICAL_NESTING_MAX = 2 * Parser.SHALLOW + 2;
+
+    private static final int STEPS_PER_DOCUMENT = 16;
 
     private final Term term;
     private final String canonicalText;
@@ -268,6 +278,55 @@ public final class SubscriptionQuery implements RowFilter {
     /** Alternative lists of criteria. A selected document meets one criterion of each list. Empty if nothing simple can be said. */
     public List<List<Criterion>> criteria() {
         return criteria;
+    }
+
+    /** The only ids that it can select, if its condition lists them as texts; otherwise null. */
+    public @Nullable List<DocumentId> pinnedIds() {
+        for (List<Criterion> alternative : criteria) {
+            if (alternative.stream().allMatch(SubscriptionQuery::listsTextIds)) {
+                return alternative.stream()
+                        .flatMap(criterion -> ((Criterion.OneOf) criterion).values().stream())
+                        .map(DocumentId::of)
+                        .toList();
+            }
+        }
+        return null;
+    }
+
+    private static boolean listsTextIds(Criterion criterion) {
+        return criterion instanceof Criterion.OneOf(Path path, List<Value> values)
+                && FieldUse.isOfId(path)
+                && path.depth() == 1
+                && values.stream().allMatch(DocumentId::isShortText);
+    }
+
+    /** Whether {@link #selectIds} can be expected to read an index, or a range of ids, instead of the whole collection. */
+    public boolean mayUse(IndexCatalogue indexes) {
+        List<IndexShape> available = indexes.of(collection());
+        Predicate<Path> isIndexed = path -> (FieldUse.isOfId(path) && path.depth() == 1)
+                || available.stream()
+                        .anyMatch(index -> index.keys().getFirst().path().equals(path));
+        return criteria.stream()
+                .anyMatch(alternative -> alternative.stream().map(Criterion::path).allMatch(isIndexed));
+    }
+
+    /**
+     * Runs the query as a statement, and returns the ids of at most so many visible documents that it selects. Returns null if the statement
+     * fails or costs more than a few tests of each document; {@link #matches} may succeed even so.
+     */
+    public @Nullable List<DocumentId> selectIds(Source source, int max) {
+        String text = "SELECT _id" + canonicalText.substring(canonicalText.indexOf(" FROM "));
+        StatementOptions options = typing().strict() ? StatementOptions.STRICT : StatementOptions.FLEXIBLE;
+        Limits limits = new FilterLimits(STEPS_PER_DOCUMENT * source.count(collection()));
+        try (Result result = Statement.prepare(text, options).execute(source, arguments, limits)) {
+            List<DocumentId> ids = new ArrayList<>();
+            for (ResultRow row = result.next(); row != null && ids.size() < max; row = result.next()) {
+                ids.add(DocumentId.of(row.value().get("_id")));
+            }
+            return ids;
+        } catch (IbidException failed) {
+            return null;
+        }
     }
 
     /** The top-level fields that it selects by, without {@code _id}. */

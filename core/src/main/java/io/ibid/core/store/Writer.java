@@ -12,4 +12,9 @@ public interface Writer {
      * @param done called once, on the loop, when the outcome is durable and, for a commit, published
      */
     void submit(Decision decision, Consumer<Decided> done);
+
+    /** As {@link #submit}, for a short decision that an earlier holder of the lock may run together with its own. */
+    default void submitShared(Decision decision, Consumer<Decided> done) {
+        submit(decision, done);
+    }
 }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 /**
  * Passes each commit to the sessions that it concerns, so that a write costs the same however many other devices are connected.
  *
- * <p>A session is <i>active</i> or <i>dormant</i>. An active one gets every commit. In a crowded database, a session that has nothing to
- * send becomes dormant, and its subscriptions enter the {@link SubscriptionIndex}. It becomes active again before any of its own events,
+ * <p>A session is <i>active</i> or <i>dormant</i>. An active one gets every commit. In a crowded database, a session becomes dormant
+ * between its events, even while it has work in flight, and its subscriptions enter the {@link SubscriptionIndex}. It becomes active again before any of its own events,
  * and before a commit that
  *
  * <ul>
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  *   <li>evicts documents, or is too large to be matched in one turn of the loop.
  * </ul>
  *
- * So the sender of a dormant session has missed only commits in which it would have found nothing, and it skips them at once. Its
+ * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught up it skips them at once. Its
  * keepalive timer is an event too, and sends the CUT that advances the remote peer's resume token. Loop only.
  */
 final class CommitDispatcher {
@@ -84,7 +84,7 @@ final class CommitDispatcher {
 
     void onCommit(Commit commit) {
         if (isCrowded()) {
-            active.stream().filter(Session::isIdle).toList().forEach(this::deactivate);
+            active.stream().filter(Session::maySkipCommits).toList().forEach(this::deactivate);
         }
         if (!dormant.isEmpty() && !activateConcerned(commit)) {
             List.copyOf(dormant.keySet()).forEach(this::activate);
@@ -99,7 +99,7 @@ final class CommitDispatcher {
 
     private void deactivate(Session session) {
         active.remove(session);
-        index.put(session, session.sender().queries());
+        index.put(session, session.sender().allQueries());
         dormant.put(session, index.changesFor(session));
         dormantByStore
                 .computeIfAbsent(storeOf(session), store -> new ArrayList<>(1))
@@ -171,7 +171,7 @@ final class CommitDispatcher {
     /** Asks the sender's own lanes, as an active session would, and does not use the index. */
     private static void verifyUnconcerned(Session session, Commit commit) {
         boolean isConcerned =
-                !session.isEnded() && (!session.isIdle() || session.sender().isConcernedBy(commit));
+                !session.isEnded() && (!session.maySkipCommits() || session.sender().isConcernedBy(commit));
         if (isConcerned) {
             throw new AssertionError("commit " + commit.id() + " has skipped a session that it concerns: " + session);
         }

@@ -31,7 +31,7 @@ final class SubscriptionIndex {
         }
     }
 
-    private record Registration(List<SubscriptionQuery> queries, List<Entry> entries) {}
+    private record Registration(List<SubscriptionQuery> queries, List<Entry> entries, List<Subscribers> collections) {}
 
     /** The subscriptions to one collection. */
     private static final class Subscribers {
@@ -51,7 +51,11 @@ final class SubscriptionIndex {
                     .filter(query -> !query.isSystem())
                     .map(query -> add(session, query))
                     .toList();
-            bySession.put(session, new Registration(queries, entries));
+            List<Subscribers> collections = entries.stream()
+                    .map(entry -> subscribersOf(entry.query.collection()))
+                    .distinct()
+                    .toList();
+            bySession.put(session, new Registration(queries, entries, collections));
         }
     }
 
@@ -123,10 +127,10 @@ final class SubscriptionIndex {
 
     /** A running total of the changed documents in the session's collections. Only differences mean something. */
     long changesFor(Session session) {
-        return Objects.requireNonNull(bySession.get(session)).entries.stream()
-                .map(entry -> subscribersOf(entry.query.collection()))
-                .distinct()
-                .mapToLong(subscribers -> subscribers.changes)
-                .sum();
+        long changes = 0;
+        for (Subscribers subscribers : Objects.requireNonNull(bySession.get(session)).collections) {
+            changes += subscribers.changes;
+        }
+        return changes;
     }
 }

@@ -118,6 +118,12 @@ public enum SyncThreshold implements Threshold {
     DISPATCH_TESTS(Range.tunable(65_536, 1, 200)),
     /** Entries of the change index that are kept in memory for senders that are up to date. */
     RECENT_CHANGES(Range.tunable(64, 1, 4)),
+    /** Ids up to which the documents of subscriptions by {@code _id} are looked up, instead of scanning their collection's changes. */
+    PINNED_IDS(Range.tunable(16, 0, 1)),
+    /** Documents of a collection beyond which a backfill from nothing uses secondary indexes. */
+    INDEXED_BACKFILL_DOCUMENTS(Range.tunable(1_000, 0, 2)),
+    /** Documents that one backfill finds by secondary indexes, at about 150 bytes each; with more it scans the collection. */
+    SHORTLIST_DOCUMENTS(Range.tunable(32_768, 1, 16)),
     /** Entries of the change index that a sender reads before it yields the loop. */
     CHANGE_SCAN_ENTRIES(Range.tunable(1_000, 1, 8)),
     /** Changed documents that are matched against subscriptions before the sender yields the loop. */
@@ -151,6 +157,8 @@ public enum SyncThreshold implements Threshold {
     RESUME_EVICTIONS(Range.tunable(10_000, 0, 4)),
     /** With more reported evictions that no CUT has confirmed, the receiver restarts the session. Senders accept twice as many. */
     UNCONFIRMED_EVICTIONS(Range.tunable(50_000, 0, 6)),
+    /** The largest unit that shares the write lock with other writes, in a database with many sessions. */
+    SHARED_UNIT_BYTES(Range.tunable(16 << 10, 20, 200)),
     /** Senders whose newest resume token is kept in memory. */
     CACHED_TOKENS(Range.limit(1_000)),
     /** How long an interrupted backfill stays staged for the next session. */

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import java.util.concurrent.ThreadFactory;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES;
@@ -49,6 +50,8 @@ final class WireLink implements Link {
 
     private static final Outgoing END = new Outgoing(new byte[0], false);
 
+    private static final ThreadFactory WRITERS = Thread.ofVirtual().name("ibid-write").factory();
+
     private final Wire wire;
     private final boolean dialler;
     private final String remoteAddress;
@@ -67,7 +70,7 @@ final class WireLink implements Link {
     private final CountDownLatch written = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private @Nullable Handler handler;
+    private volatile @Nullable Handler handler;
     private boolean closing;
     private volatile @Nullable String reason;
     private volatile @Nullable Remote remote;
@@ -115,7 +118,7 @@ final class WireLink implements Link {
     private void enqueue(Outgoing next) {
         queue.add(next);
         if (writing.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("ibid-write-" + remoteAddress).start(this::write);
+            WRITERS.newThread(this::write).start();
         }
     }
 
@@ -255,7 +258,7 @@ final class WireLink implements Link {
             }
             sentBytes.addAndGet(wire.write(gathered));
             gathered.clear();
-            if (queuedBytes.addAndGet(-taken) == 0) {
+            if (queuedBytes.addAndGet(-taken) == 0 && awaitsDrain()) {
                 onLoop(this::drained);
             }
         }
@@ -265,6 +268,12 @@ final class WireLink implements Link {
     @SuppressWarnings("ReferenceEquality") // the end is one object
     private @Nullable Outgoing takeIfThere() {
         return queue.peek() == END ? null : queue.poll();
+    }
+
+    /** A session sends its HELLO before it becomes the handler. */
+    private boolean awaitsDrain() {
+        Handler current = handler;
+        return current == null || current.awaitsDrain();
     }
 
     private void drained() {

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import java.util.function.Predicate;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Cursor;
@@ -139,6 +140,27 @@ public record Image(
     public ChangeScan changes(
             @Nullable SortedSet<String> wanted, long afterCommit, @Nullable DocumentKey afterDocument) {
         return ChangeScan.open(this, existing(wanted), afterCommit, afterDocument);
+    }
+
+    /** Passes the collection's tombstones to the visitor until that returns false. Costs two seeks for each hour with any tombstone. */
+    public void scanTombstones(String collection, Predicate<DocumentKey> visitor) {
+        for (int hour = nextTombstoneHour(0); hour >= 0; hour = nextTombstoneHour(hour + 1)) {
+            byte[] prefix = Keys.tombstones(hour, collection(collection));
+            try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+                while (cursor.next()) {
+                    if (!visitor.test(documentKey(cursor.key(), 1 + Integer.BYTES))) {
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns -1 if no tombstone is of this hour or a later one. */
+    private int nextTombstoneHour(int from) {
+        try (Cursor cursor = snapshot.scan(Keys.tombstonesFrom(from), Keys.after(new byte[] {Keys.TOMBSTONES}), false)) {
+            return cursor.next() ? Keys.reader(cursor.key()).fixed32() : -1;
+        }
     }
 
     /** Those of the wanted collections that there are, in the order of their numbers; null: all that users keep. */

@@ -1,5 +1,6 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Source;
@@ -190,11 +191,20 @@ public final class Published implements AutoCloseable {
 
     /** The store whose unit brought the document's current version; null if it was changed here, or is not here. */
     public @Nullable StoreId origin(DocumentKey key) {
+        ChangeEntry change = lastChange(key);
+        return change == null ? null : change.origin();
+    }
+
+    /** The document's entry in the change index; null if neither the document nor its tombstone is here. */
+    public @Nullable ChangeEntry lastChange(DocumentKey key) {
         Record record = record(key);
-        byte[] entry = record == null
-                ? null
-                : image.snapshot().get(Keys.change(image.collection(key.collection()), record.commit(), key.id()));
-        return entry == null ? null : ChangeValue.decode(new ByteReader(entry)).origin(image.names());
+        if (record == null) {
+            return null;
+        }
+        byte[] entry = image.snapshot().get(Keys.change(image.collection(key.collection()), record.commit(), key.id()));
+        StoreId origin =
+                entry == null ? null : ChangeValue.decode(new ByteReader(entry)).origin(image.names());
+        return new ChangeEntry(record.commit(), key, false, origin);
     }
 
     /** What is known of the partners so far, by device key. */

@@ -95,6 +95,11 @@ public final class Keys {
         return new ByteWriter(8).u8(TOMBSTONES).fixed32(hour).toByteArray();
     }
 
+    /** The prefix of one collection's tombstones of one hour. */
+    public static byte[] tombstones(int hour, int collection) {
+        return new ByteWriter(16).u8(TOMBSTONES).fixed32(hour).varint(collection).toByteArray();
+    }
+
     public static byte[] tombstone(int hour, int collection, DocumentId id) {
         return start(TOMBSTONES, id)
                 .fixed32(hour)

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.peer;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
@@ -15,31 +17,45 @@ import org.jspecify.annotations.Nullable;
 public final class TokenCache {
     private final Map<StoreId, ResumeToken> byStore = new LinkedHashMap<>();
 
+    /** In how many of the tokens each query is complete. */
+    private final NavigableMap<QueryKey, Integer> completions = new TreeMap<>();
+
     /** Returns null if there is no token, or only on disk. */
     public @Nullable ResumeToken of(StoreId store) {
         return byStore.get(store);
     }
 
     public void put(StoreId store, ResumeToken token) {
-        byStore.remove(store);
+        ResumeToken before = byStore.remove(store);
         if (SyncThreshold.CACHED_TOKENS.isReachedBy(byStore.size())) {
-            byStore.remove(byStore.keySet().iterator().next());
+            remove(byStore.keySet().iterator().next());
         }
         byStore.put(store, token);
+        if (before == null || !before.complete().equals(token.complete())) {
+            count(before, -1);
+            count(token, 1);
+        }
+    }
+
+    private void count(@Nullable ResumeToken token, int change) {
+        if (token != null) {
+            token.complete()
+                    .forEach(query ->
+                            completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added));
+        }
     }
 
     /** The queries that some sender has completed. */
     public SortedSet<QueryKey> complete() {
-        SortedSet<QueryKey> complete = new TreeSet<>();
-        byStore.values().forEach(token -> complete.addAll(token.complete()));
-        return complete;
+        return new TreeSet<>(completions.navigableKeySet());
     }
 
     public void remove(StoreId store) {
-        byStore.remove(store);
+        count(byStore.remove(store), -1);
     }
 
     public void clear() {
         byStore.clear();
+        completions.clear();
     }
 }

@@ -1,5 +1,8 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.Decided;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.read.Published;
@@ -53,9 +56,21 @@ record ReceiveContext(
         return host.env().clock().monotonicMs();
     }
 
+    /**
+     * Queues a write of so many staged bytes. A write that takes the lock by itself waits for a turn of the loop, and with many sessions those
+     * turns are long. So their short writes share the lock.
+     */
+    void submit(Decision decision, long bytes, Consumer<Decided> done) {
+        if (session.isCrowded() && !SyncThreshold.SHARED_UNIT_BYTES.isExceededBy(bytes)) {
+            host.writer().submitShared(decision, done);
+        } else {
+            host.writer().submit(decision, done);
+        }
+    }
+
     /** Continues in an event of the session once all writes that were submitted so far are durable and published. */
     void afterPendingWrites(Runnable then) {
-        host.writer().submit(head -> Change.NOTHING, ignored -> session.event(then));
+        submit(head -> Change.NOTHING, 0, ignored -> session.event(then));
     }
 
     /**

@@ -413,9 +413,9 @@ public final class Receiver {
 
     // ---- status
 
-    /** Whether a CUT is unanswered. Its unit may wait for a commit of another session. */
-    public boolean hasPendingUnit() {
-        return unit.hasPendingCut();
+    /** Whether a unit waits for a commit of another session. */
+    public boolean awaitsOtherSenders() {
+        return unit.awaitsOtherSenders();
     }
 
     /** The sender's commit up to which the query is complete, or a negative number. */

@@ -55,6 +55,10 @@ final class StagedUnit implements IncomingUnit {
         this.report = report;
     }
 
+    long stagedBytes() {
+        return segments.stream().mapToLong(Segment::bytes).sum();
+    }
+
     @Override
     public StoreId supplier() {
         return remote.storeId();

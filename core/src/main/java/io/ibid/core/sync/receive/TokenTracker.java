@@ -256,7 +256,7 @@ final class TokenTracker {
         if (token != null && !context.session().isEnded()) {
             advanceSaved(token);
             List<SidePut> puts = List.of(SidePut.token(context.sender(), token.encode()));
-            context.host().writer().submit(head -> head.beside(puts), ignored -> {});
+            context.submit(head -> head.beside(puts), 0, ignored -> {});
         }
     }
 

@@ -97,6 +97,11 @@ final class UnitApplier {
         return phase != Phase.RECEIVING;
     }
 
+    /** Whether the unit waits for another peer to bring the versions that it builds on. */
+    boolean awaitsOtherSenders() {
+        return lazyPush.isWaiting();
+    }
+
     void on(Message.Cut cut) {
         if (pendingCut != null) {
             throw new ProtocolException("CUT at commit " + cut.commit() + " before the CUT at commit "

@@ -51,7 +51,7 @@ final class UnitWriter {
         }
         isBusy = true;
         context.registry().writeStarted(context.sender());
-        context.host().writer().submit(decision, decided -> {
+        context.submit(decision, unit.stagedBytes(), decided -> {
             isBusy = false;
             context.registry().writeEnded(context.sender());
             if (decided instanceof Decided.Committed) {

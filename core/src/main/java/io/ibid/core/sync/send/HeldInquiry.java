@@ -1,5 +1,8 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.value.Value;
+import io.ibid.core.value.DocumentId;
+import java.util.Set;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.reconcile.HashFilter;
@@ -81,7 +84,7 @@ final class HeldInquiry {
         switch (response.step()) {
             case HeldStep.Filter(HashFilter filter)
             when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
-                pending = null;
+                finish(request);
                 enqueueHeld(lane, request.documents, filter);
                 enqueueHeld(lane, candidates.acceptFilter(request.collection, filter), filter);
             }
@@ -94,7 +97,7 @@ final class HeldInquiry {
             }
             case HeldStep.Hits(List<Integer> indexes)
             when request.phase == Phase.AWAITING_HITS -> {
-                pending = null;
+                finish(request);
                 for (int index : indexes) {
                     if (index >= request.documents.size()) {
                         throw new ProtocolException(
@@ -105,6 +108,11 @@ final class HeldInquiry {
             }
             default -> throw new ProtocolException("HELD about " + request.collection + " out of turn");
         }
+    }
+
+    private void finish(Request request) {
+        pending = null;
+        request.lane.candidates().requested.remove(request.collection);
     }
 
     private static void enqueueHeld(SendLane lane, List<DocumentKey> documents, HashFilter filter) {
@@ -122,6 +130,9 @@ final class HeldInquiry {
         private int size;
         private Map<String, HashFilter> filters = Collections.emptyMap();
 
+        /** The collections of {@link #requestFilter} whose response has not arrived. */
+        private Set<String> requested = Collections.emptySet();
+
         /** Allocated on demand, since most sessions have no candidates. */
         private @Nullable ItemHash hasher;
 
@@ -138,6 +149,11 @@ final class HeldInquiry {
             if (filter != null) {
                 return filter.mayContain(hash(key));
             }
+            keep(key);
+            return false;
+        }
+
+        private void keep(DocumentKey key) {
             if (byCollection.isEmpty()) {
                 byCollection = new TreeMap<>();
             }
@@ -146,7 +162,28 @@ final class HeldInquiry {
                     .add(key)) {
                 size++;
             }
-            return false;
+        }
+
+        /**
+         * Has the remote peer asked about the collection at once, unless its filter is known. A request needs a candidate, so this adds a
+         * placeholder. The response need not be a filter.
+         */
+        void requestFilter(String collection) {
+            if (!filters.containsKey(collection) && !requested.contains(collection)) {
+                requested = new TreeSet<>(requested);
+                requested.add(collection);
+                keep(new DocumentKey(collection, DocumentId.of(Value.of(""))));
+            }
+        }
+
+        boolean awaitsFilter() {
+            return !requested.isEmpty();
+        }
+
+        /** Whether the remote peer has responded that it holds no document of the collection. */
+        boolean isNothingHeld(String collection) {
+            HashFilter filter = filters.get(collection);
+            return filter != null && filter.size() == 0;
         }
 
         boolean isEmpty() {

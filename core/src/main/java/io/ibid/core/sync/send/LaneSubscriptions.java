@@ -1,5 +1,8 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
+import java.util.Objects;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -32,6 +35,8 @@ final class LaneSubscriptions {
     private List<RemoteSubscription> all = List.of();
 
     private Map<String, List<RemoteSubscription>> byCollection = Collections.emptyMap();
+
+    private List<DocumentKey> pinned = List.of();
 
     /** The wildcard subscription, or nothing. */
     private List<RemoteSubscription> wildcard = List.of();
@@ -81,6 +86,7 @@ final class LaneSubscriptions {
         byCollection = index.size() == 1
                 ? Collections.singletonMap(index.firstKey(), index.firstEntry().getValue())
                 : index;
+        pinned = findPinned();
     }
 
     /** Takes over the subscriptions of a completed backfill. */
@@ -191,6 +197,58 @@ final class LaneSubscriptions {
         SortedSet<String> collections = new TreeSet<>(byCollection.keySet());
         collections.addAll(wildcardOnly);
         return collections;
+    }
+
+    /** The {@link #collections} without those whose documents are {@linkplain #pinnedDocuments pinned}. */
+    @Nullable
+    SortedSet<String> scannedCollections() {
+        SortedSet<String> collections = collections();
+        if (collections != null) {
+            pinned.forEach(key -> collections.remove(key.collection()));
+        }
+        return collections;
+    }
+
+    /**
+     * The documents of the collections whose subscriptions all name a few ids. No other document there can ever have been selected, so
+     * the lane looks these up instead of scanning. Every device subscribes to its own small peer info like this.
+     */
+    List<DocumentKey> pinnedDocuments() {
+        return pinned;
+    }
+
+    private List<DocumentKey> findPinned() {
+        List<DocumentKey> found = new ArrayList<>();
+        if (wildcard.isEmpty()) {
+            byCollection.forEach((collection, members) -> found.addAll(pinnedBy(collection, members)));
+        }
+        return List.copyOf(found);
+    }
+
+    private static Set<DocumentKey> pinnedBy(String collection, List<RemoteSubscription> members) {
+        Set<DocumentKey> keys = new TreeSet<>();
+        for (RemoteSubscription member : members) {
+            List<DocumentId> ids = Objects.requireNonNull(member.query()).pinnedIds();
+            if (ids == null || SyncThreshold.PINNED_IDS.isExceededBy((long) keys.size() + ids.size())) {
+                return Collections.emptySet();
+            }
+            ids.forEach(id -> keys.add(new DocumentKey(collection, id)));
+        }
+        return keys;
+    }
+
+    /** The queries by collection, except where documents are pinned. Empty if the lane carries the wildcard. */
+    SortedMap<String, List<SubscriptionQuery>> unpinnedQueries() {
+        SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
+        if (wildcard.isEmpty()) {
+            byCollection.forEach((collection, members) -> queries.put(
+                    collection,
+                    members.stream()
+                            .map(member -> Objects.requireNonNull(member.query()))
+                            .toList()));
+            pinned.forEach(key -> queries.remove(key.collection()));
+        }
+        return queries;
     }
 
     /** Whether any subscription is on the collection. */

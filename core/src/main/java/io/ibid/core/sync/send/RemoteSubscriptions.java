@@ -30,6 +30,7 @@ final class RemoteSubscriptions {
     /** The application's queries among {@link #all}. Kept as a list, because each refresh of the status reads it. */
     private List<SubscriptionQuery> queries = List.of();
 
+    private List<SubscriptionQuery> allQueries = List.of();
     private long revision;
 
     RemoteSubscriptions(SendContext context) {
@@ -75,8 +76,10 @@ final class RemoteSubscriptions {
             }
         }
         all = List.copyOf(byId.values());
-        queries = all.stream()
+        allQueries = all.stream()
                 .flatMap(subscription -> Stream.ofNullable(subscription.query()))
+                .toList();
+        queries = allQueries.stream()
                 .filter(query -> !query.collection().equals(DocumentKey.SMALL_PEER_INFO))
                 .toList();
     }
@@ -85,9 +88,13 @@ final class RemoteSubscriptions {
         return queries;
     }
 
-    /** Whether the {@link #queries} are all of them, which is not so for a server. */
-    boolean areAllQueries() {
-        return all.size() == queries.size();
+    List<SubscriptionQuery> allQueries() {
+        return allQueries;
+    }
+
+    /** Whether the remote peer subscribes to all collections, as a server does. */
+    boolean hasWildcard() {
+        return all.size() > allQueries.size();
     }
 
     private RemoteSubscription create(Message.Query added, Published snapshot) {

@@ -12,7 +12,11 @@ import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.function.BooleanSupplier;
 
-/** What the parts of one {@link Sender} share. Loop only. */
+/**
+ * What the parts of one {@link Sender} share. Loop only.
+ *
+ * @param wake schedules a step of the {@link SendPump}
+ */
 record SendContext(
         SyncHost host,
         SessionContext session,
@@ -23,7 +27,8 @@ record SendContext(
         RemoteEvictions evictions,
         RepairQueue repairs,
         OutgoingSetAside setAside,
-        SenderStatistics statistics) {
+        SenderStatistics statistics,
+        Runnable wake) {
 
     /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
     boolean mayShare(DocumentKey document) {

@@ -1,5 +1,8 @@
 package io.ibid.core.sync.send;
 
+import java.util.stream.Stream;
+import java.util.SortedSet;
+import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -40,6 +43,12 @@ final class SendLane {
     /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
     private long oldestTombstoneHour;
 
+    /** Set from the first step of a backfill that can use indexes, until its scan has passed the shortlist. */
+    private @Nullable IndexedBackfill indexed;
+
+    /** Whether the lane was rewound to commit 0, and has not scanned since. */
+    private boolean isAtStart;
+
     SendLane(SendContext context, SendStream stream) {
         this.context = context;
         this.stream = stream;
@@ -68,6 +77,11 @@ final class SendLane {
         return new BacklogEstimate.Position(subscriptions.collections(), commit, document);
     }
 
+    /** Like {@link #position}, without the collections whose few documents are looked up. */
+    BacklogEstimate.Position scanPosition() {
+        return new BacklogEstimate.Position(subscriptions.scannedCollections(), commit, document);
+    }
+
     private void seek(long toCommit, @Nullable DocumentKey toDocument) {
         commit = toCommit;
         document = toDocument;
@@ -87,6 +101,8 @@ final class SendLane {
         if (since < commit) {
             seek(since, null);
         }
+        indexed = null; // the subscriptions may have changed
+        isAtStart = commit == 0;
         stream.discardCheckpoints();
     }
 
@@ -122,6 +138,8 @@ final class SendLane {
         subscriptions.onCut(head);
         candidates.onCut();
         seek(head, null);
+        indexed = null;
+        isAtStart = false;
         oldestTombstoneHour = 0;
         if (queuedDocuments() == 0) {
             queue = null;
@@ -205,9 +223,9 @@ final class SendLane {
         stream.sendFullChunks(snapshot);
     }
 
-    /** Whether the lane must wait for credit, for the disk, or for a HELD response. */
+    /** Whether the lane must wait for credit, for the disk, for a HELD response, or for its shortlist. */
     boolean isBlocked() {
-        return !stream.maySend() || candidates.isFull();
+        return !stream.maySend() || candidates.isFull() || (indexed != null && indexed.isWaiting());
     }
 
     /** Returns true when the queue is empty, false when the stream is full first. */
@@ -261,14 +279,46 @@ final class SendLane {
         if (subscriptions.isEmpty()) {
             return true;
         }
+        if (isAtStart) {
+            isAtStart = false;
+            indexed = IndexedBackfill.start(context, subscriptions, candidates, snapshot);
+        }
+        if (indexed != null) {
+            Shortlist shortlist = indexed.poll(snapshot);
+            if (shortlist == null) {
+                return false;
+            }
+            if (commit <= shortlist.commit()) {
+                return scanIndex(snapshot, shortlist);
+            }
+            indexed = null;
+        }
         RecentChanges recent = context.host().recentChanges();
         return document == null && recent.covers(commit, snapshot.commitId())
                 ? scanRecent(snapshot, recent)
-                : scanIndex(snapshot);
+                : scanIndex(snapshot, null);
     }
 
-    private boolean scanIndex(Published snapshot) {
-        try (ChangeScan scan = snapshot.changes(subscriptions.collections(), commit, document)) {
+    /** Adds the lane's collections from the position on: the pinned and the shortlisted documents, and the changes of the others. */
+    private void addSources(LaneScan scan, Published snapshot, @Nullable Shortlist shortlist) {
+        SortedSet<String> scanned = subscriptions.scannedCollections();
+        if (shortlist != null && scanned != null) {
+            scanned.removeAll(shortlist.collections());
+            scan.addListed(shortlist.entries(), commit, document);
+            scan.addChanges(shortlist.collections(), shortlist.commit(), null);
+        }
+        scan.addChanges(scanned, commit, document);
+        List<ChangeEntry> pinned = subscriptions.pinnedDocuments().stream()
+                .filter(key -> shortlist == null || !shortlist.collections().contains(key.collection()))
+                .flatMap(key -> Stream.ofNullable(snapshot.lastChange(key)))
+                .sorted(LaneScan.ORDER)
+                .toList();
+        scan.addListed(pinned, commit, document);
+    }
+
+    private boolean scanIndex(Published snapshot, @Nullable Shortlist shortlist) {
+        try (LaneScan scan = new LaneScan(snapshot)) {
+            addSources(scan, snapshot, shortlist);
             for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
                 if (stream.isFull() || candidates.isFull()) {
                     return false;
@@ -279,10 +329,11 @@ final class SendLane {
                 }
                 if (mayBeNew(entry)) {
                     Record record = snapshot.record(entry.key());
-                    if (record == null) {
-                        throw new AssertionError("the change index names " + entry.key() + ", which is not stored");
+                    if (record != null && record.commit() == entry.commit()) {
+                        appendIfSelected(entry, record);
+                    } else if (shortlist == null || entry.commit() > shortlist.commit()) {
+                        throw new AssertionError("the change index names a version of " + entry.key() + " that is not stored");
                     }
-                    appendIfSelected(entry, record);
                 }
                 seek(entry.commit(), entry.key());
                 // A checkpoint names its document to the remote peer.

@@ -149,8 +149,7 @@ final class SendPump {
     /** Whether a step would have nothing to send but a heartbeat. */
     boolean isCaughtUp() {
         SendLane live = lanes.live();
-        return state == State.IDLE
-                && scannedUpTo == unit.head()
+        return scannedUpTo == unit.head()
                 && unit.lastCut() > 0
                 && !lanes.hasBackfill()
                 && !live.subscriptions().isIncomplete()
@@ -164,11 +163,16 @@ final class SendPump {
     void skipTo(long commit) {
         lanes.live().skipTo(commit);
         scannedUpTo = commit;
-        heartbeat = Heartbeat.DEFERRED;
+    }
+
+    void deferHeartbeat() {
+        if (heartbeat == Heartbeat.NONE) {
+            heartbeat = Heartbeat.DEFERRED;
+        }
     }
 
     void sendDeferredHeartbeat() {
-        if (heartbeat == Heartbeat.DEFERRED && state != State.STOPPED) {
+        if (heartbeat != Heartbeat.NONE && state != State.STOPPED) {
             heartbeat = Heartbeat.ALLOWED;
             step();
         }
@@ -294,7 +298,7 @@ final class SendPump {
     private boolean askAboutCandidates(List<SendLane> atHead) {
         for (SendLane lane : lanes.all()) {
             HeldInquiry.Candidates candidates = lane.candidates();
-            if (!candidates.isEmpty() && (atHead.contains(lane) || candidates.isFull())) {
+            if (!candidates.isEmpty() && (atHead.contains(lane) || candidates.isFull() || candidates.awaitsFilter())) {
                 inquiry.ask(lane);
                 return true;
             }

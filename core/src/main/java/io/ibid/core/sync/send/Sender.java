@@ -81,7 +81,8 @@ public final class Sender {
                 new RemoteEvictions(),
                 new RepairQueue(host.writer(), remote.storeId()),
                 new OutgoingSetAside(host, session, remote, this::wake),
-                new SenderStatistics());
+                new SenderStatistics(),
+ this::wake);
         this.subscriptions = new RemoteSubscriptions(context);
         this.lanes = new SendLanes(context);
         this.retained = new RetainedOffers(context, lanes);
@@ -90,7 +91,15 @@ public final class Sender {
     }
 
     private void transitionTo(Phase next) {
-        phase = phase.transitionTo(next, "sender to " + remote.peerKey() + " " + this);
+        phase = phase.transitionTo(next, new Description(this));
+    }
+
+    /** Builds its text only if the log wants it. */
+    private record Description(Sender sender) {
+        @Override
+        public String toString() {
+            return "sender to " + sender.remote.peerKey() + " " + sender;
+        }
     }
 
     /** Whether RESUME has arrived. Stays true after the session has ended. */
@@ -268,8 +277,10 @@ public final class Sender {
                     remote.keepsTombstonesFrom(host.env().clock().wallMs()));
         }
         BacklogEstimate.Position start =
-                toReconcile.isEmpty() ? lane.position() : new BacklogEstimate.Position(members.collections(), 0, null);
-        BacklogEstimate backlog = members.isEmpty()
+                toReconcile.isEmpty() ? lane.scanPosition() : new BacklogEstimate.Position(members.scannedCollections(), 0, null);
+        // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
+        boolean isEstimateSkipped = lane == lanes.live() && remote.supportsLanes() && session.isCrowded();
+        BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped
                 ? BacklogEstimate.NOTHING
                 : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context::mayRead);
         List<Long> others = new ArrayList<>(lane == lanes.live() ? List.of() : members.ids());
@@ -381,14 +392,16 @@ public final class Sender {
     }
 
     /**
-     * Whether all subscriptions are complete and nothing is left to send. Until its next event, the sender may then {@linkplain #skipTo skip}
-     * the commits that do not {@linkplain #isConcernedBy concern} it.
+     * Whether, until its next event, the sender may {@linkplain #skipTo skip} the commits that do not {@linkplain #isConcernedBy concern} it.
+     * An empty store's first commit is never skipped, since the remote peer may be waiting for its first resume token.
      */
+    public boolean maySkipCommits() {
+        return !subscriptions.hasWildcard() && context.setAside().isEmpty() && (!isResumed() || unit.head() > 0);
+    }
+
+    /** Whether all subscriptions are complete and nothing is left to send. */
     public boolean isCaughtUp() {
-        return phase == Phase.STREAMING
-                && subscriptions.areAllQueries()
-                && context.setAside().isEmpty()
-                && pump.isCaughtUp();
+        return phase == Phase.STREAMING && maySkipCommits() && pump.isCaughtUp();
     }
 
     /** Whether the commit evicts, comes from the remote peer, or changes a document that is selected before or after it. */
@@ -408,21 +421,26 @@ public final class Sender {
     }
 
     /**
-     * Passes the commits up to this one without reading them. The sender must be caught up, and none of them may concern it.
+     * Learns of the commits up to this one, none of which may concern it. A sender that is caught up passes them without reading them.
      *
      * @param documents how many documents of the subscribed collections they have changed
      */
     public void skipTo(long commit, long documents) {
-        if (commit > unit.head()) {
+        if (isResumed() && commit > unit.head()) {
+            if (isCaughtUp()) {
+                context.statistics().countWithheldBySubscription(documents);
+                pump.skipTo(commit);
+            }
             unit.onCommit(commit, true);
-            context.statistics().countWithheldBySubscription(documents);
-            pump.skipTo(commit);
+            pump.deferHeartbeat();
         }
     }
 
-    /** Called every few seconds. */
-    public void onTick() {
+    /** Called every few seconds. Returns whether it has sent a CUT, which the remote peer must answer. */
+    public boolean onTick() {
+        boolean wasAnswered = !unit.isAwaitingAnswer();
         pump.sendDeferredHeartbeat();
+        return wasAnswered && unit.isAwaitingAnswer();
     }
 
     /** Handles a change of our sync scopes. A scope that closes applies from the next CHUNK. One that opens causes a rescan. */
@@ -539,6 +557,11 @@ public final class Sender {
     /** What the remote peer's application subscribes to. Empty for a server, which subscribes to everything without a query. */
     public List<SubscriptionQuery> queries() {
         return subscriptions.queries();
+    }
+
+    /** The {@link #queries}, and a device's query for its own small peer info. */
+    public List<SubscriptionQuery> allQueries() {
+        return subscriptions.allQueries();
     }
 
     /** The scan position of each lane that has subscriptions. */

@@ -14,6 +14,9 @@
  *   <li>The pump closes the {@link SendUnit} with a CUT, which the remote peer answers with ACK or NEED.
  * </ol>
  *
+ * <p>A lane avoids the scan of a collection if its subscriptions name a few ids ({@link LaneSubscriptions#pinnedDocuments}), or if a
+ * backfill from nothing can use secondary indexes ({@link IndexedBackfill}).
+ *
  * <h2>When a CUT may be sent</h2>
  *
  * A CUT of commit N promises that the remote peer, once it has applied the unit, has everything up to N for its complete subscriptions.

@@ -111,9 +111,7 @@ final class ChannelMultiplexer {
 
         @Override
         public void send(byte[] frame) {
-            if (!session.isEnded()) {
-                session.link().send(frame, false);
-            }
+            session.sendOnSideChannel(frame);
         }
 
         @Override
@@ -129,7 +127,7 @@ final class ChannelMultiplexer {
 
         @Override
         public long queuedBytes() {
-            return session.link().queuedBytes();
+            return session.queuedBytes();
         }
 
         @Override

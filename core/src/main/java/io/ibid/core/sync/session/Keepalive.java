@@ -14,6 +14,9 @@ final class Keepalive {
     /** Not a protocol violation: the remote peer or the network may just be slow. */
     record HandshakeTimeout(String cause) implements Verdict {}
 
+    private static final int LEADS_PER_INTERVAL = 20;
+    private static final int SLOTS_PER_LEAD = 4;
+
     private final LinkProfile profile;
     private long handshakeStartMs;
     private long lastReceivedMs;
@@ -40,8 +43,13 @@ final class Keepalive {
         handshakeStartMs = nowMs;
     }
 
-    /** The caller must send a PING if the verdict needs one. */
-    Verdict check(long nowMs, boolean hasHello, boolean hasResume) {
+    /**
+     * The caller must send a PING, or another message that demands a response, if the verdict needs one.
+     *
+     * @param isCrowded whether this peer has many sessions. It then probes a little early, so that the remote peer's PING never crosses its
+     *     own, and checks many links at the same moment, so that its threads wake once for all of them
+     */
+    Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded) {
         SyncThreshold handshakeTimeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;
         if (!hasHello && handshakeTimeout.isReachedBy(toStandard(nowMs - handshakeStartMs))) {
             return new HandshakeTimeout("no HELLO within " + scaled(handshakeTimeout) + " ms");
@@ -54,9 +62,10 @@ final class Keepalive {
             return new Dead("silent for " + silentMs + " ms");
         }
         // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
-        long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS);
+        long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
+        long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) - leadMs;
         boolean needsPing = hasHello
-                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(Math.max(silentMs, nowMs - lastSentMs)))
+                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs))
                 && nowMs - lastPingMs >= intervalMs;
         if (needsPing) {
             lastPingMs = nowMs;
@@ -64,7 +73,8 @@ final class Keepalive {
         long nextCheckMs = silentMs < intervalMs
                 ? intervalMs - silentMs
                 : Math.min(intervalMs, scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) - silentMs);
-        return new Alive(needsPing, Math.max(nextCheckMs, 1));
+        long slotMs = Math.max(1, leadMs / SLOTS_PER_LEAD);
+        return new Alive(needsPing, Math.ceilDiv(nowMs + Math.max(nextCheckMs, 1), slotMs) * slotMs - nowMs);
     }
 
     /** The time that the threshold allows on this link. */

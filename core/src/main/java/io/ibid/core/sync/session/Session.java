@@ -100,6 +100,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     private Timers.@Nullable Timer tickTimer;
 
+    /** Whether a side channel has sent, or a sender has seen queued bytes. Otherwise an empty queue is not worth a task of the loop. */
+    private volatile boolean awaitsDrain;
+
     /** Starts the handshake by sending HELLO. */
     public Session(SyncHost host, SessionHost owner, Link link, LinkTerms terms) {
         this.host = host;
@@ -197,13 +200,22 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void drained() {
-        eventIfOpen(() -> {
-            sender().onDrained();
-            sideChannels.drained();
-        });
+        if (awaitsDrain) {
+            awaitsDrain = false;
+            queuedBytes(); // frames may have been queued since the link was empty
+            eventIfOpen(() -> {
+                sender().onDrained();
+                sideChannels.drained();
+            });
+        }
     }
 
-    /** Called for each published commit in order, except those that the session skips while it is {@linkplain #isIdle idle}. */
+    @Override
+    public boolean awaitsDrain() {
+        return awaitsDrain;
+    }
+
+    /** Called for each published commit in order, except those that the session {@linkplain #maySkipCommits skips}. */
     public void onCommit(Commit commit) {
         eventIfOpen(() -> {
             sender().onCommit(commit);
@@ -410,7 +422,19 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public long queuedBytes() {
-        return link.queuedBytes();
+        if (link.queuedBytes() == 0) {
+            return 0;
+        }
+        awaitsDrain = true;
+        return link.queuedBytes(); // again, since the link may have emptied before it could see the flag
+    }
+
+    /** Side channels continue when their frames have left. */
+    void sendOnSideChannel(byte[] frame) {
+        if (!isEnded()) {
+            awaitsDrain = true;
+            link.send(frame, false);
+        }
     }
 
     // ---- keepalive
@@ -418,7 +442,7 @@ public final class Session implements Link.Handler, SessionContext {
     /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
     private void tick() {
         boolean isOpen = phase == Phase.OPEN;
-        Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished());
+        Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished(), isCrowded());
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
         }
@@ -432,14 +456,14 @@ public final class Session implements Link.Handler, SessionContext {
                 disconnect(cause);
             }
             case Keepalive.Alive(boolean needsPing, long nextCheckMs) -> {
-                if (needsPing) {
+                boolean hasSentCut = isOpen && sender().onTick();
+                if (needsPing && !hasSentCut) {
                     send(new Message.Ping(false, nowMs()));
                 }
                 tickTimer = host.env()
                         .timers()
                         .after(Math.min(nextCheckMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
                 if (isOpen) {
-                    sender().onTick();
                     receiver().onTick();
                 }
             }
@@ -544,8 +568,8 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     /** Whether neither direction would react to a commit that does not {@linkplain Sender#isConcernedBy concern} the sender. */
-    public boolean isIdle() {
-        return isOpen() && sender().isCaughtUp() && !receiver().hasPendingUnit();
+    public boolean maySkipCommits() {
+        return isOpen() && sender().maySkipCommits() && !receiver().awaitsOtherSenders();
     }
 
     @Override

@@ -158,6 +158,11 @@ public final class ConnectionGate implements Links {
         }
 
         @Override
+        public boolean awaitsDrain() {
+            return session.awaitsDrain();
+        }
+
+        @Override
         public void failing(ConnectionFailure failure) {
             session.failing(failure);
         }

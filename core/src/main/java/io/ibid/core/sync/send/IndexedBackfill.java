@@ -1,0 +1,155 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.env.Logs;
+import org.slf4j.Logger;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a backfill from nothing find its documents by secondary indexes, instead of reading whole collections.
+ *
+ * <p>A scan reads the documents that no subscription selects only because the remote peer may hold an older version that was selected. So
+ * the remote peer is asked by HELD first. If it holds nothing of a collection, the subscriptions run as statements off the loop, and their
+ * results and the tombstones that they select form a {@link Shortlist}. In every other case the lane scans the collection. Loop only.
+ */
+final class IndexedBackfill {
+    private static final Logger log = Logs.of(IndexedBackfill.class);
+
+    /**
+     * The entries of the change index, up to a commit and in its order, that matter to the lane in these collections. A document may have
+     * changed since, and then has another entry after that commit.
+     */
+    record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
+
+    private sealed interface Phase {}
+
+    private record Asking() implements Phase {}
+
+    private record Listing() implements Phase {}
+
+    private record Ready(Shortlist shortlist) implements Phase {}
+
+    private final SendContext context;
+    private final HeldInquiry.Candidates candidates;
+    private final SortedMap<String, List<SubscriptionQuery>> queries;
+    private Phase phase = new Asking();
+
+    private IndexedBackfill(
+            SendContext context,
+            HeldInquiry.Candidates candidates,
+            SortedMap<String, List<SubscriptionQuery>> queries) {
+        this.context = context;
+        this.candidates = candidates;
+        this.queries = queries;
+    }
+
+    /** Returns null if no collection of the lane is large and has an index for each of its subscriptions. */
+    static @Nullable IndexedBackfill start(
+            SendContext context,
+            LaneSubscriptions subscriptions,
+            HeldInquiry.Candidates candidates,
+            Published snapshot) {
+        Source source = snapshot.source(ReadSettings.SHOWN);
+        SortedMap<String, List<SubscriptionQuery>> queries = subscriptions.unpinnedQueries();
+        queries.entrySet()
+                .removeIf(entry -> !entry.getValue().stream().allMatch(query -> query.mayUse(source.indexes()))
+                        || !context.host().access().isInScope(context.remote(), entry.getKey())
+                        || !SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(source.count(entry.getKey())));
+        queries.keySet().forEach(candidates::requestFilter);
+        return queries.isEmpty() ? null : new IndexedBackfill(context, candidates, queries);
+    }
+
+    /** Returns the shortlist, or null while the lane must wait. The end of the wait wakes the pump. */
+    @Nullable
+    Shortlist poll(Published snapshot) {
+        if (phase instanceof Asking && !candidates.awaitsFilter()) {
+            queries.keySet().removeIf(collection -> !candidates.isNothingHeld(collection));
+            if (queries.isEmpty()) {
+                phase = new Ready(nothingListed());
+            } else {
+                startListing(snapshot.acquire());
+            }
+        }
+        return phase instanceof Ready(Shortlist shortlist) ? shortlist : null;
+    }
+
+    boolean isWaiting() {
+        return !(phase instanceof Ready);
+    }
+
+    private static Shortlist nothingListed() {
+        return new Shortlist(new TreeSet<>(), 0, List.of());
+    }
+
+    /** If the store cannot be read, the scan meets the same failure and reports it. */
+    private void startListing(Published snapshot) {
+        phase = new Listing();
+        AtomicReference<Shortlist> result = new AtomicReference<>(nothingListed());
+        context.host().env().offload().run(() -> result.set(list(snapshot)), failure -> {
+            snapshot.close();
+            context.session().event(() -> {
+                phase = new Ready(Objects.requireNonNull(result.get()));
+                context.wake().run();
+            });
+        });
+    }
+
+    /** Runs off the loop. */
+    private Shortlist list(Published snapshot) {
+        SortedSet<String> collections = new TreeSet<>();
+        List<ChangeEntry> entries = new ArrayList<>();
+        queries.forEach((collection, ofCollection) -> {
+            Set<DocumentKey> selected = select(snapshot, collection, ofCollection, entries.size());
+            if (selected != null) {
+                collections.add(collection);
+                selected.forEach(key -> entries.add(Objects.requireNonNull(snapshot.lastChange(key))));
+            }
+        });
+        entries.sort(LaneScan.ORDER);
+        log.debug("The backfill of {} to {} has {} documents by indexes", collections, context.remote().peerKey(), entries.size());
+        return new Shortlist(collections, snapshot.commitId(), entries);
+    }
+
+    /** Returns null if a statement fails, or if the shortlist would become too long. */
+    private static @Nullable Set<DocumentKey> select(
+            Published snapshot, String collection, List<SubscriptionQuery> queries, int listed) {
+        int room = SyncThreshold.SHORTLIST_DOCUMENTS.intValue() - listed;
+        Set<DocumentKey> selected = new TreeSet<>();
+        for (SubscriptionQuery query : queries) {
+            List<DocumentId> ids = query.selectIds(snapshot.source(ReadSettings.SHOWN), room + 1);
+            if (ids == null) {
+                return null;
+            }
+            ids.forEach(id -> selected.add(new DocumentKey(collection, id)));
+            if (SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy((long) listed + selected.size())) {
+                return null;
+            }
+        }
+        snapshot.image().scanTombstones(collection, key -> {
+            Record tombstone = Objects.requireNonNull(snapshot.record(key));
+            if (queries.stream().anyMatch(query -> Selection.selects(query, tombstone))) {
+                selected.add(key);
+            }
+            return selected.size() <= room;
+        });
+        return selected.size() <= room ? selected : null;
+    }
+}
