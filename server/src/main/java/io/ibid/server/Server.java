@@ -135,7 +135,8 @@ public final class Server implements HttpServer {
                     options.limits(),
                     dispatcher,
                     features.sockets,
-                    features.traffic.upgrades());
+                    features.traffic.upgrades(),
+ this::longestBacklog);
         } catch (RuntimeException e) {
             closeFeatures();
             databases.close();
@@ -144,6 +145,10 @@ public final class Server implements HttpServer {
             }
             throw e;
         }
+    }
+
+    private int longestBacklog() {
+        return databases.all().stream().mapToInt(database -> database.open().loopBacklog()).max().orElse(0);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import io.ibid.server.tls.HandshakeQueueTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.ListenerThreshold;
@@ -27,6 +28,8 @@ class ListenerThresholdTest {
             tls.changed_files_are_reloaded_and_bad_ones_keep_the_old_certificate(folder.resolve("files"));
             tls.an_issued_certificate_is_renewed_long_before_it_expires(folder.resolve("issued"));
             tls.plain_http_is_told_to_use_tls_and_stalled_handshakes_are_closed(folder.resolve("stalled"));
+            new HandshakeQueueTest().a_connection_that_waits_too_long_is_refused_and_blocks_no_other();
+            new HandshakeQueueTest().a_backlog_delays_a_handshake_but_not_for_ever();
             new TrafficPolicyTest().buckets_refill_and_the_quietest_client_is_forgotten();
             AttachmentUploadTest.start(folder.resolve("uploads"));
             try {

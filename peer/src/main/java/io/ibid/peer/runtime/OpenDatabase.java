@@ -407,6 +407,11 @@ public final class OpenDatabase implements AutoCloseable {
         return database.writer().isReadOnly();
     }
 
+    /** How many tasks wait for the loop. Does not block. */
+    public int loopBacklog() {
+        return loop.backlog();
+    }
+
     /**
      * On the leader of a replicated database, see {@link Leadership#barrier}. Otherwise returns at once.
      *

@@ -63,13 +63,12 @@ final class Challenges {
     /**
      * Checks a device's signature of a challenge, and marks the challenge as used.
      *
-     * @param curve any key on the curve of peer keys
      * @param termStartMs when this server began to lead the database; 0 on a single server
      */
-    void redeem(String challenge, String signature, PeerKey device, ECPublicKey curve, long termStartMs)
+    void redeem(String challenge, String signature, PeerKey device, long termStartMs)
             throws LoginException {
         JWTClaimsSet claims = verify(challenge);
-        if (!isSigned(challenge, signature, device, curve)) {
+        if (!isSigned(challenge, signature, device)) {
             throw LoginException.rejected("the challenge is not signed with the peer key");
         }
         if (claims.getClaim(ISSUED_AT_MS) instanceof Number issuedAtMs && issuedAtMs.longValue() < termStartMs) {
@@ -90,13 +89,11 @@ final class Challenges {
         }
     }
 
-    private static boolean isSigned(String challenge, String signature, PeerKey device, ECPublicKey curve) {
+    private static boolean isSigned(String challenge, String signature, PeerKey device) {
         try {
-            Signature verifier = Signature.getInstance("SHA256withECDSA");
-            verifier.initVerify(PublicPoint.key(device.bytes(), curve));
-            verifier.update(challenge.getBytes(StandardCharsets.UTF_8));
-            return verifier.verify(Base64.getUrlDecoder().decode(signature));
-        } catch (GeneralSecurityException | IllegalArgumentException malformed) {
+            return new P256Key(device.bytes())
+                    .verifiesDer(challenge.getBytes(StandardCharsets.UTF_8), Base64.getUrlDecoder().decode(signature));
+        } catch (IllegalArgumentException malformed) {
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.ibid.server.auth;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
 
 import io.helidon.http.Headers;
@@ -120,13 +121,38 @@ public final class DeviceCredentials {
     public interface HelloVerifier {
         /** @throws IbidException with the reason for the device */
         Grant verify(PeerKey device, byte[] credential);
+
+        /** Checks the signature ahead of {@link #verify}, which runs on the database's loop. */
+        default void prepare(byte[] credential) {}
     }
 
     /** @param upgrade the headers of the request that opened the WebSocket */
     public HelloVerifier verifierFor(Headers upgrade) {
-        String developmentRefusal = providers.development().refusal(upgrade);
-        return (device, credential) -> {
-            Token token = tokens.verify(new String(credential, StandardCharsets.US_ASCII));
+        return new TokenVerifier(providers.development().refusal(upgrade));
+    }
+
+    private final class TokenVerifier implements HelloVerifier {
+        private final @Nullable String developmentRefusal;
+        private final AtomicReference<@Nullable Signed> prepared = new AtomicReference<>();
+
+        /** @param token null if this database did not sign the text */
+        private record Signed(String text, @Nullable Token token) {}
+
+        TokenVerifier(@Nullable String developmentRefusal) {
+            this.developmentRefusal = developmentRefusal;
+        }
+
+        @Override
+        public void prepare(byte[] credential) {
+            String text = new String(credential, StandardCharsets.US_ASCII);
+            prepared.set(new Signed(text, tokens.verify(text)));
+        }
+
+        @Override
+        public Grant verify(PeerKey device, byte[] credential) {
+            String text = new String(credential, StandardCharsets.US_ASCII);
+            Signed signed = prepared.getAndSet(null);
+            Token token = signed != null && signed.text().equals(text) ? signed.token() : tokens.verify(text);
             if (token == null || !token.peerKey().equals(device.toString())) {
                 throw new IbidException(
                         ErrorCode.AUTHENTICATION_FAILED,
@@ -140,7 +166,7 @@ public final class DeviceCredentials {
                 throw new CredentialRejectedException(ended.kind(), ended.text());
             }
             return token.grant();
-        };
+        }
     }
 
     /** The principal of a device token on the HTTP API, which is never an administrator; null for any other credential. */

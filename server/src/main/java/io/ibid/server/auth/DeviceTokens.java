@@ -1,5 +1,6 @@
 package io.ibid.server.auth;
 
+import io.ibid.peer.transport.PublicPoint;
 import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
 
 import com.nimbusds.jose.JOSEException;
@@ -39,7 +40,10 @@ final class DeviceTokens {
 
     private final String databaseId;
     private final JWSSigner signer;
-    private final JWSVerifier verifier;
+    private final byte[] publicPoint;
+
+    /** Made on first use, so that a server starts without loading its classes. */
+    private volatile @Nullable P256Key publicKey;
     /** Least recently used first. Guarded by itself, like {@link #verifiedBytes}. */
     private final SequencedMap<String, Verified> verified = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -53,9 +57,9 @@ final class DeviceTokens {
     /** @param keys of the database, on P-256 */
     DeviceTokens(String databaseId, KeyPair keys) {
         this.databaseId = databaseId;
+        this.publicPoint = PublicPoint.of((ECPublicKey) keys.getPublic());
         try {
             signer = new ECDSASigner((ECPrivateKey) keys.getPrivate());
-            verifier = new ECDSAVerifier((ECPublicKey) keys.getPublic());
         } catch (JOSEException e) {
             throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server's key cannot sign tokens", e);
         }
@@ -90,7 +94,7 @@ final class DeviceTokens {
     Token verify(String text) {
         try {
             SignedJWT jwt = Jwts.parse(text);
-            if (!jwt.verify(verifier)) {
+            if (!isSigned(jwt)) {
                 return null;
             }
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
@@ -104,9 +108,19 @@ final class DeviceTokens {
                             claims.getSubject(),
                             Grant.decode(DeflateUtils.decompress(new Base64URL(grant).decode())),
                             claims.getStringClaim(DEVELOPMENT));
-        } catch (ParseException | JOSEException | IOException notOurs) {
+        } catch (ParseException | IOException notOurs) {
             return null;
         }
+    }
+
+    private boolean isSigned(SignedJWT jwt) {
+        P256Key key = publicKey;
+        if (key == null) {
+            key = new P256Key(publicPoint);
+            publicKey = key;
+        }
+        return JWSAlgorithm.ES256.equals(jwt.getHeader().getAlgorithm())
+                && key.verifiesPlain(jwt.getSigningInput(), jwt.getSignature().decode());
     }
 
     /** Version 0.1 had development logins only, and did not record whether they needed a token. */

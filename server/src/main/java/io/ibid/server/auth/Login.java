@@ -100,7 +100,6 @@ public final class Login {
                     text(body, "challenge"),
                     text(body, "signature"),
                     device,
-                    (ECPublicKey) database.open().deviceKeys().getPublic(),
                     termStartMs.of(database));
             Value.Struct response = credentials
                     .of(database)

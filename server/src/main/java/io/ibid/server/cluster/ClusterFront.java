@@ -113,7 +113,7 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     public void open(PeerAddress listen, Limits limits, Handler requests, WsRouting.Builder sockets) {
         devices.addTunnelsTo(sockets);
         HttpEndpoint endpoint =
-                HttpEndpoint.open(listen.host(), listen.port(), tls, limits, requests, sockets, UpgradeGuard.NONE);
+                HttpEndpoint.open(listen.host(), listen.port(), tls, limits, requests, sockets, UpgradeGuard.NONE, () -> 0);
         ports.push(endpoint::close);
         address = reachable(listen.host(), endpoint.port());
     }

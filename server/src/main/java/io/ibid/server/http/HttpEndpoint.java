@@ -1,5 +1,6 @@
 package io.ibid.server.http;
 
+import java.util.function.IntSupplier;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
 import io.helidon.common.tls.Tls;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An open HTTP port: the web server and its limits. */
 public final class HttpEndpoint implements AutoCloseable {
+    /** For a fleet that reconnects at once. The kernel lowers it to its own limit. */
+    private static final int BACKLOG = 16_384;
+
     private final WebServer server;
     private final ReadTimeout readTimeout;
     private final String host;
@@ -37,6 +41,7 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param port 0 for any free one
      * @param certificates null for plain HTTP
      * @param requests handles every request but the WebSocket upgrades that {@code sockets} accepts
+     * @param backlog see {@link ListenerTls#of}
      * @throws IbidException {@code transport/listen-failed} when the port cannot be had
      */
     public static HttpEndpoint open(
@@ -46,15 +51,19 @@ public final class HttpEndpoint implements AutoCloseable {
             Limits limits,
             Handler requests,
             WsRouting.Builder sockets,
-            UpgradeGuard upgrades) {
+            UpgradeGuard upgrades,
+ IntSupplier backlog) {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
         WebServer server = WebServer.builder()
                 .address(address)
                 .port(port)
-                .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates))
+                .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates, backlog))
                 .maxTcpConnections(ConnectionLimit.ofProcess())
+                .backlog(BACKLOG)
+                // Otherwise the second of two small writes waits up to 40 ms for the client's delayed ACK.
+                .connectionOptions(socket -> socket.tcpNoDelay(true))
                 .shutdownHook(false)
                 .useNio(false) // which takes 8 KiB more for each connection, and writes in pieces of 8 KiB
                 .shutdownGracePeriod(Duration.ofMillis(500))

@@ -1,5 +1,7 @@
 package io.ibid.server.sync;
 
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.FrameReader;
 import static io.ibid.core.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
@@ -53,6 +55,7 @@ final class SyncSocket implements WsListener, Wire {
     private final int messageBytesMin;
     private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WEBSOCKET_QUEUED_FRAMES.intValue());
     private byte[] partial = new byte[0];
+    private boolean hasFirstFrame;
     private volatile @Nullable WsSession session;
     private volatile @Nullable Thread connection;
     private volatile @Nullable String failure;
@@ -140,7 +143,23 @@ final class SyncSocket implements WsListener, Wire {
         if (last && all.length < messageBytesMin) {
             reject(from, "a WebSocket message of " + all.length + " bytes is too short for a frame");
         } else if (last) {
+            if (!hasFirstFrame) {
+                hasFirstFrame = true;
+                prepareHello(all);
+            }
             put(all);
+        }
+    }
+
+    private void prepareHello(byte[] frame) {
+        try {
+            FrameReader reader = new FrameReader();
+            reader.open(frame);
+            if (reader.next() instanceof Message.Hello hello) {
+                verifier.prepare(hello.credential());
+            }
+        } catch (IbidException noHello) {
+            // The session reads the same frame, and reports what is wrong with it.
         }
     }
 

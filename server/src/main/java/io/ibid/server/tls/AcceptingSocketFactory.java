@@ -1,5 +1,7 @@
 package io.ibid.server.tls;
 
+import io.ibid.peer.transport.Rejections;
+import java.io.InterruptedIOException;
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
@@ -29,31 +31,56 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     /** The first byte of every TLS connection. */
     private static final int HANDSHAKE_RECORD = 0x16;
 
+    private static final String OVERLOADED =
+            "Closing connections that have waited too long for a TLS handshake: more arrive than the processors can serve. Devices retry by themselves";
+
     private static final String USE_HTTPS =
             "{\"error\":{\"code\":\"transport/tls-required\",\"description\":\"this port requires TLS; use https:// or wss://\"}}";
 
     private final CertificateSource certificates;
+    private final HandshakeQueue queue;
+    private final Rejections overload = new Rejections();
 
-    AcceptingSocketFactory(CertificateSource certificates) {
+    AcceptingSocketFactory(CertificateSource certificates, HandshakeQueue queue) {
+        this.queue = queue;
         this.certificates = certificates;
     }
 
     /** Closing the result always closes the connection: otherwise TLS 1.2 would wait for the client's {@code close_notify}. */
     @Override
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
+        awaitFirstByte(plain);
+        awaitTurn();
         Watchdog timeout = new Watchdog(HTTPS_HANDSHAKE_MS, () -> close(plain));
-        int first = plain.getInputStream().read();
-        if (first != HANDSHAKE_RECORD) {
-            try (timeout) {
-                throw first < 0 ? new EOFException("closed before the TLS handshake") : rejectPlainHttp(plain);
-            }
-        }
         SSLSocket secured = (SSLSocket)
                 current().createSocket(plain, new ByteArrayInputStream(new byte[] {HANDSHAKE_RECORD}), true);
         secured.setEnabledProtocols(PROTOCOLS);
         secured.setNeedClientAuth(certificates.requiresClientCertificate());
         secured.addHandshakeCompletedListener(completed -> timeout.close());
         return secured;
+    }
+
+    private static void awaitFirstByte(Socket plain) throws IOException {
+        try (Watchdog timeout = new Watchdog(HTTPS_HANDSHAKE_MS, () -> close(plain))) {
+            int first = plain.getInputStream().read();
+            if (first != HANDSHAKE_RECORD) {
+                throw first < 0 ? new EOFException("closed before the TLS handshake") : rejectPlainHttp(plain);
+            }
+        }
+    }
+
+    private void awaitTurn() throws IOException {
+        try {
+            if (!queue.awaitTurn()) {
+                if (overload.isNew("queue", OVERLOADED)) {
+                    LOG.warn(OVERLOADED);
+                }
+                throw new SSLException(OVERLOADED);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before the TLS handshake");
+        }
     }
 
     private static void close(Socket plain) {

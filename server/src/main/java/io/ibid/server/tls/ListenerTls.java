@@ -1,5 +1,6 @@
 package io.ibid.server.tls;
 
+import java.util.function.IntSupplier;
 import io.helidon.common.tls.Tls;
 import io.helidon.common.tls.TlsClientAuth;
 import io.helidon.common.tls.TlsConfig;
@@ -21,13 +22,14 @@ public final class ListenerTls extends SSLContextSpi {
     private final CertificateSource certificates;
     private final SSLSocketFactory sockets;
 
-    private ListenerTls(CertificateSource certificates) {
+    private ListenerTls(CertificateSource certificates, IntSupplier backlog) {
         this.certificates = certificates;
-        this.sockets = new AcceptingSocketFactory(certificates);
+        this.sockets = new AcceptingSocketFactory(certificates, new HandshakeQueue(backlog));
     }
 
-    public static Tls of(CertificateSource certificates) {
-        ListenerTls tls = new ListenerTls(certificates);
+    /** @param backlog the most tasks that wait for the loop of any database; handshakes wait while it is long */
+    public static Tls of(CertificateSource certificates, IntSupplier backlog) {
+        ListenerTls tls = new ListenerTls(certificates, backlog);
         TlsConfig.Builder builder = Tls.builder();
         if (certificates.requiresClientCertificate()) {
             builder.clientAuth(TlsClientAuth.REQUIRED)

@@ -116,13 +116,12 @@ final class LoginThresholdTest {
                 .with(VERIFIED_TOKENS_BYTES, 1_000)
                 .install()) {
             TestDevice device = new TestDevice();
-            ECPublicKey curve = (ECPublicKey) device.keys.getPublic();
             Challenges challenges = new Challenges(new byte[32], InstantSource.system());
             DeviceTokens tokens = new DeviceTokens("demo", device.keys);
             for (int i = 0; i < 4; i++) {
                 String challenge = challenges.issue();
-                challenges.redeem(challenge, device.sign(challenge), device.peerKey, curve, 0);
-                assertThatThrownBy(() -> challenges.redeem(challenge, device.sign(challenge), device.peerKey, curve, 0))
+                challenges.redeem(challenge, device.sign(challenge), device.peerKey, 0);
+                assertThatThrownBy(() -> challenges.redeem(challenge, device.sign(challenge), device.peerKey, 0))
                         .hasMessageContaining("already used");
                 DeviceTokens.Token token = new DeviceTokens.Token("device " + i, Grant.UNRESTRICTED, null);
                 assertThat(tokens.verifyCached(tokens.sign(token))).isEqualTo(token);

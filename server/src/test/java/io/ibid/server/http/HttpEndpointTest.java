@@ -34,7 +34,7 @@ final class HttpEndpointTest {
                 Limits.DEFAULT,
                 (request, response) -> response.send(),
                 WsRouting.builder(),
-                UpgradeGuard.NONE);
+                UpgradeGuard.NONE, () -> 0);
     }
 
     @Test

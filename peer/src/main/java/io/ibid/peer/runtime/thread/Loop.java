@@ -87,6 +87,11 @@ public final class Loop implements Executor, AutoCloseable {
         });
     }
 
+    /** How many tasks are queued or running. Any thread. */
+    public int backlog() {
+        return pending.get();
+    }
+
     private void handOver() {
         granted = true;
         if (started) {
