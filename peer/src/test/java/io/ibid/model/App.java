@@ -1,6 +1,5 @@
 package io.ibid.model;
 
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
@@ -11,6 +10,7 @@ import io.ibid.DittoSyncSubscription;
 import io.ibid.DittoTransaction;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;

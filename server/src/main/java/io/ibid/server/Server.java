@@ -136,7 +136,7 @@ public final class Server implements HttpServer {
                     dispatcher,
                     features.sockets,
                     features.traffic.upgrades(),
- this::longestBacklog);
+                    this::longestBacklog);
         } catch (RuntimeException e) {
             closeFeatures();
             databases.close();
@@ -148,7 +148,10 @@ public final class Server implements HttpServer {
     }
 
     private int longestBacklog() {
-        return databases.all().stream().mapToInt(database -> database.open().loopBacklog()).max().orElse(0);
+        return databases.all().stream()
+                .mapToInt(database -> database.open().loopBacklog())
+                .max()
+                .orElse(0);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.ibid.server;
 
-import io.ibid.server.tls.HandshakeQueueTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.ListenerThreshold;
@@ -10,6 +9,7 @@ import io.ibid.server.api.AttachmentUploadTest;
 import io.ibid.server.filter.RepeatedRequestsTest;
 import io.ibid.server.filter.TrafficPolicyTest;
 import io.ibid.server.http.GzipTest;
+import io.ibid.server.tls.HandshakeQueueTest;
 import io.ibid.server.tls.TlsTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,9 @@
 package io.ibid.simulation;
 
 import static io.ibid.core.store.record.DocumentKey.SMALL_PEER_INFO;
-import io.ibid.core.mesh.PeerDescription;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -159,7 +159,8 @@ class FanoutTest {
 
         String address = devices.get(6).address();
         assertThat(lab.sent.stream()
-                        .filter(frame -> frame.from().equals(address) || frame.to().equals(address))
+                        .filter(frame ->
+                                frame.from().equals(address) || frame.to().equals(address))
                         .map(frame -> frame.from().equals(address) + " " + frame.labels()))
                 .startsWith("false [CUT]", "true [ACK]", "false [PING]", "true [PING]", "false [PING]", "true [PING]");
     }

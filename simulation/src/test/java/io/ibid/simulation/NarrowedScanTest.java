@@ -1,9 +1,9 @@
 package io.ibid.simulation;
 
-import static io.ibid.core.threshold.SyncThreshold.RECONCILED_DOCUMENTS;
 import static io.ibid.core.threshold.SyncThreshold.CHANGE_SCAN_ENTRIES;
 import static io.ibid.core.threshold.SyncThreshold.INDEXED_BACKFILL_DOCUMENTS;
 import static io.ibid.core.threshold.SyncThreshold.PINNED_IDS;
+import static io.ibid.core.threshold.SyncThreshold.RECONCILED_DOCUMENTS;
 import static io.ibid.core.threshold.SyncThreshold.SHORTLIST_DOCUMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,8 +49,10 @@ class NarrowedScanTest {
         Lab.process(server).database().indexing().create(index, false, failure -> {});
         for (int shop = 0; shop < SHOPS; shop++) {
             int first = shop;
-            lab.write(server, t -> IntStream.iterate(first, n -> n < ORDERS, n -> n + SHOPS)
-                    .forEach(n -> Lab.insert(t, "orders", "o" + n, "shop", n % SHOPS, "n", 0)));
+            lab.write(
+                    server,
+                    t -> IntStream.iterate(first, n -> n < ORDERS, n -> n + SHOPS)
+                            .forEach(n -> Lab.insert(t, "orders", "o" + n, "shop", n % SHOPS, "n", 0)));
         }
         lab.write(server, t -> Lab.insert(t, "notes", "note", "n", 0));
         lab.begin(server, t -> Lab.delete(t, "orders", "o3"));

@@ -25,6 +25,7 @@ record BroadcastBenchmark(String name, int devices, int writesPerRound) implemen
             for (int round = 0; settings.warms() && round < WARM_UP_ROUNDS; round++) {
                 sortedDelaysNs(deployment, http);
             }
+            long retries = deployment.retries();
             List<Double> medians = new ArrayList<>();
             List<Double> tails = new ArrayList<>();
             for (int round = 0; round < settings.rounds(); round++) {
@@ -32,6 +33,7 @@ record BroadcastBenchmark(String name, int devices, int writesPerRound) implemen
                 medians.add(delays.get(delays.size() / 2) / 1e6);
                 tails.add(delays.get(delays.size() * 99 / 100) / 1e6);
             }
+            deployment.requireNoRetriesSince(retries);
             deployment.requireAllConnected();
             return List.of(
                     Figure.of(name, "goal", tails, GOAL_MS, "ms", Better.LOWER, GOAL_MS),

@@ -1,5 +1,6 @@
 package io.ibid.bench.server;
 
+import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.server.ServerProcess.Gauge;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -36,7 +37,7 @@ final class Deployment implements AutoCloseable {
     }
 
     HttpConnection connect() throws IOException {
-        return new HttpConnection(server.sockets(), server.port());
+        return HttpConnection.secure(server.port());
     }
 
     /** Inserts an order that only one device selects, and waits until that device has it. */
@@ -67,13 +68,15 @@ final class Deployment implements AutoCloseable {
 
     /** The devices stay disconnected until {@link #reconnectAll}. */
     void restartServer() throws IOException, InterruptedException {
+        fleet.disconnect();
         server.close();
-        fleet.awaitDisconnects();
         server = new ServerProcess(folder);
     }
 
-    void reconnectAll() {
+    /** Returns when each device has received one document, and has uploaded its small peer info. */
+    void reconnectAll() throws InterruptedException {
         fleet.reconnect(server);
+        fleet.awaitSynced(logins.size());
     }
 
     long retries() {
@@ -86,6 +89,13 @@ final class Deployment implements AutoCloseable {
 
     Duration processorTime() {
         return server.processorTime();
+    }
+
+    /** Fails if a device has had to dial again since {@link #retries} returned this. */
+    void requireNoRetriesSince(long retries) {
+        if (retries() > retries) {
+            throw new BenchmarkFailure(retries() - retries + " sessions broke during the measurement");
+        }
     }
 
     void requireAllConnected() throws IOException, InterruptedException {

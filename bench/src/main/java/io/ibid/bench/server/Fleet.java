@@ -1,42 +1,46 @@
 package io.ibid.bench.server;
 
+import static io.ibid.core.threshold.SyncThreshold.DIAL_LONG_BACKOFF_MS;
+import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
+import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_OUTAGE_MS;
+
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.server.ServerProcess.Gauge;
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Connects {@link LightDevice}s to a server, and keeps them connected, each on a virtual thread. Confined to one thread. */
-final class Fleet implements Closeable {
-    /** Few devices connect at once, so that no handshake or keepalive times out behind the others. */
+final class Fleet implements AutoCloseable {
     private static final int WORKERS = 4;
+
+    /** Outside a storm few devices dial at once, so that none has to dial twice. */
+    private static final int CONCURRENT_DIALS = 8;
 
     /** For jars, the store and a baseline's devices. */
     private static final int OTHER_FILES = 500;
 
     private static final long WAIT_SECONDS = 180;
-    private static final int DIALS_MAX = 10;
-    private static final long RETRY_MS = 1_000;
+    private static final long STATUS_PAUSE_MS = 1_000;
 
     /** The server's status rows lag by up to a second. */
     private static final int STATUS_READS = 5;
 
-    private final Queue<LightDevice> devices = new ConcurrentLinkedQueue<>();
-    private final BlockingQueue<Exception> disconnects = new LinkedBlockingQueue<>();
+    private final List<Member> members = new ArrayList<>();
+    private final Semaphore reports = new Semaphore(0);
+    private volatile @Nullable Exception lastFailure;
     private final AtomicLong retries = new AtomicLong();
 
-    /** When each document after the first sync has arrived. The semaphore counts them, so that a wait for many wakes few times. */
+    /** When each document has arrived. The semaphore counts them, so that a wait for many wakes few times. */
     private final Queue<Long> arrivalsNs = new ConcurrentLinkedQueue<>();
 
     private final Semaphore arrivals = new Semaphore(0);
@@ -54,7 +58,7 @@ final class Fleet implements Closeable {
     static List<DeviceLogin> logIn(ServerProcess server, int count) throws InterruptedException {
         return Workers.run(WORKERS, worker -> {
                     List<DeviceLogin> logins = new ArrayList<>();
-                    try (HttpConnection connection = new HttpConnection(server.sockets(), server.port())) {
+                    try (HttpConnection connection = HttpConnection.secure(server.port())) {
                         for (int i = worker; i < count; i += WORKERS) {
                             logins.add(DeviceLogin.ofNewDevice(connection));
                         }
@@ -66,65 +70,122 @@ final class Fleet implements Closeable {
                 .toList();
     }
 
-    /** Spreads the devices over so many stores, and returns when all have synced. */
+    /** Adds devices, spread over so many stores, and returns when all have synced. */
     void connect(ServerProcess server, List<DeviceLogin> logins, int stores) throws InterruptedException {
-        Workers.run(WORKERS, worker -> {
-            for (int i = worker; i < logins.size(); i += WORKERS) {
-                LightDevice device = new LightDevice(logins.get(i), i % stores);
-                devices.add(device);
-                device.sync(server);
-                Thread.startVirtualThread(() -> listen(device));
+        Semaphore dialing = new Semaphore(CONCURRENT_DIALS);
+        for (int i = 0; i < logins.size(); i++) {
+            Member member = new Member(new LightDevice(logins.get(i), i % stores));
+            members.add(member);
+            if (!dialing.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new BenchmarkFailure("no device has connected within " + WAIT_SECONDS + " s" + lastFailure());
             }
-            return worker;
-        });
+            member.start(server, dialing::release);
+        }
+        awaitSynced(logins.size());
     }
 
-    /** Lets all devices dial at once. A device whose handshake fails retries after one to two seconds. */
+    /** Lets all devices dial at once. */
     void reconnect(ServerProcess server) {
-        devices.forEach(device -> Thread.startVirtualThread(() -> {
-            try {
-                redial(device, server);
-                onDocument();
-                listen(device);
-            } catch (IOException | InterruptedException | RuntimeException e) {
-                disconnects.add(e);
-            }
-        }));
+        members.forEach(member -> member.start(server, () -> {}));
     }
 
-    private void redial(LightDevice device, ServerProcess server) throws IOException, InterruptedException {
-        for (int dials = 1; ; dials++) {
-            try {
-                device.sync(server);
-                return;
-            } catch (IOException e) {
-                if (dials == DIALS_MAX) {
-                    throw e;
+    /** Waits until so many devices have received one document each, and the server has stored their small peer info. */
+    void awaitSynced(int count) throws InterruptedException {
+        awaitDocuments(count);
+        if (!reports.tryAcquire(count, WAIT_SECONDS, TimeUnit.SECONDS)) {
+            throw new BenchmarkFailure("only " + reports.availablePermits() + " of " + count
+                    + " devices have uploaded their small peer info within " + WAIT_SECONDS + " s" + lastFailure());
+        }
+    }
+
+    /** One device, and the thread that keeps it connected. */
+    private final class Member implements LightDevice.Listener {
+        private final LightDevice device;
+        private @Nullable Thread thread;
+        private volatile boolean isStopped;
+
+        // Of the device's thread. Each runs only once after a start.
+        private Runnable onConnected = () -> {};
+        private Runnable onReported = () -> {};
+
+        Member(LightDevice device) {
+            this.device = device;
+        }
+
+        void start(ServerProcess server, Runnable whenConnected) {
+            isStopped = false;
+            onConnected = whenConnected;
+            onReported = reports::release;
+            thread = Thread.startVirtualThread(() -> keepConnected(server));
+        }
+
+        /** Backs off as the SDK does once a restart has taken a second or more. */
+        private void keepConnected(ServerProcess server) {
+            long startNs = System.nanoTime();
+            long delayMs = DIAL_SHORT_BACKOFF_MS.value();
+            while (!isStopped) {
+                try {
+                    device.runSession(server, this);
+                } catch (RuntimeException e) {
+                    lastFailure = e;
+                    return;
+                } catch (IOException e) {
+                    if (isStopped) {
+                        return;
+                    }
+                    lastFailure = e;
+                    retries.incrementAndGet();
                 }
-                retries.incrementAndGet();
-                Thread.sleep(RETRY_MS + ThreadLocalRandom.current().nextLong(RETRY_MS));
+                try {
+                    Thread.sleep(
+                            Math.round(delayMs * ThreadLocalRandom.current().nextDouble(0.8, 1.2)));
+                } catch (InterruptedException stopped) {
+                    return;
+                }
+                if (DIAL_SHORT_OUTAGE_MS.isReachedBy((System.nanoTime() - startNs) / 1_000_000)) {
+                    delayMs = DIAL_LONG_BACKOFF_MS.cap(2 * delayMs);
+                }
             }
         }
-    }
 
-    private void listen(LightDevice device) {
-        try {
-            device.listen(this::onDocument);
-        } catch (IOException | RuntimeException e) {
-            disconnects.add(e);
+        @Override
+        public void onConnected() {
+            onConnected.run();
+            onConnected = () -> {};
         }
-    }
 
-    private void onDocument() {
-        arrivalsNs.add(System.nanoTime());
-        arrivals.release();
+        @Override
+        public void onOrder() {
+            arrivalsNs.add(System.nanoTime());
+            arrivals.release();
+        }
+
+        @Override
+        public void onReported() {
+            onReported.run();
+            onReported = () -> {};
+        }
+
+        /** The interrupt closes the socket. */
+        void stop() {
+            isStopped = true;
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+
+        void join() throws InterruptedException {
+            if (thread != null) {
+                thread.join();
+            }
+        }
     }
 
     /** Returns the {@link System#nanoTime} at which each of the next documents has arrived. */
     List<Long> awaitDocuments(int count) throws InterruptedException {
         if (!arrivals.tryAcquire(count, WAIT_SECONDS, TimeUnit.SECONDS)) {
             throw new BenchmarkFailure("only " + arrivals.availablePermits() + " of " + count
-                    + " documents have arrived within " + WAIT_SECONDS + " s" + firstDisconnect());
+                    + " documents have arrived within " + WAIT_SECONDS + " s" + lastFailure());
         }
         List<Long> times = new ArrayList<>(count);
         while (times.size() < count) {
@@ -133,15 +194,15 @@ final class Fleet implements Closeable {
         return times;
     }
 
-    /** Waits until every device has noticed that the server is gone. */
-    void awaitDisconnects() throws InterruptedException {
-        for (int left = devices.size(); left > 0; left--) {
-            if (disconnects.poll(WAIT_SECONDS, TimeUnit.SECONDS) == null) {
-                throw new BenchmarkFailure(left + " devices are still connected to a server that has stopped");
-            }
+    /** Disconnects all devices until {@link #reconnect}. */
+    void disconnect() throws InterruptedException {
+        close();
+        for (Member member : members) {
+            member.join();
         }
     }
 
+    /** How many dials have failed, or have led to a session that broke. */
     long retries() {
         return retries.get();
     }
@@ -149,27 +210,25 @@ final class Fleet implements Closeable {
     /** Also fails if a device has received a document that was not meant for it. */
     void requireAllConnected(ServerProcess server) throws IOException, InterruptedException {
         long sessions = server.read(Gauge.CONNECTED_DEVICES);
-        for (int reads = 1; sessions != devices.size() && reads < STATUS_READS; reads++) {
-            Thread.sleep(RETRY_MS);
+        for (int reads = 1; sessions != members.size() && reads < STATUS_READS; reads++) {
+            Thread.sleep(STATUS_PAUSE_MS);
             sessions = server.read(Gauge.CONNECTED_DEVICES);
         }
-        if (!disconnects.isEmpty() || sessions != devices.size()) {
+        if (sessions != members.size()) {
             throw new BenchmarkFailure(
-                    "the server has " + sessions + " sessions for " + devices.size() + " devices" + firstDisconnect());
+                    "the server has " + sessions + " sessions for " + members.size() + " devices" + lastFailure());
         }
         if (!arrivalsNs.isEmpty()) {
             throw new BenchmarkFailure("the devices have received " + arrivalsNs.size() + " documents too many");
         }
     }
 
-    private String firstDisconnect() {
-        return disconnects.isEmpty() ? "" : "; the first disconnect: " + disconnects.peek();
+    private String lastFailure() {
+        return lastFailure == null ? "" : "; the last failure of a device: " + lastFailure;
     }
 
     @Override
-    public void close() throws IOException {
-        for (LightDevice device : devices) {
-            device.close();
-        }
+    public void close() {
+        members.forEach(Member::stop);
     }
 }

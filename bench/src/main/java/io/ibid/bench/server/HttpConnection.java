@@ -1,13 +1,17 @@
 package io.ibid.bench.server;
 
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
-import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server. Confined to one thread. */
 final class HttpConnection implements Closeable {
@@ -16,22 +20,42 @@ final class HttpConnection implements Closeable {
     private static final String CONTENT_LENGTH = "content-length:";
     private static final String HOST_HEADER = "Host: " + BenchServer.HOST + "\r\n";
 
-    private final SocketFactory sockets;
     private final int port;
+    private final boolean hasTls;
     private Socket socket;
+    private @Nullable LightTls tls;
     private DataInputStream in;
 
-    HttpConnection(SocketFactory sockets, int port) throws IOException {
-        this.sockets = sockets;
+    private HttpConnection(int port, boolean hasTls) throws IOException {
         this.port = port;
+        this.hasTls = hasTls;
         connect();
     }
 
+    static HttpConnection plain(int port) throws IOException {
+        return new HttpConnection(port, false);
+    }
+
+    static HttpConnection secure(int port) throws IOException {
+        return new HttpConnection(port, true);
+    }
+
     private void connect() throws IOException {
-        socket = sockets.createSocket(BenchServer.HOST, port);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(READ_TIMEOUT_MS);
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+        socket = new Socket(Proxy.NO_PROXY);
+        try {
+            socket.connect(
+                    new InetSocketAddress(InetAddress.getAllByName(BenchServer.HOST)[0], port),
+                    CONNECT_TIMEOUT_MS.intValue());
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(CONNECT_TIMEOUT_MS.intValue());
+            tls = hasTls ? LightTls.connect(socket) : null;
+            socket.setSoTimeout(READ_TIMEOUT_MS);
+            in = new DataInputStream(
+                    tls != null ? tls : new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
     }
 
     String get(String path) throws IOException {
@@ -54,12 +78,20 @@ final class HttpConnection implements Closeable {
                 101);
     }
 
+    void setReadTimeout(int timeoutMs) throws IOException {
+        socket.setSoTimeout(timeoutMs);
+    }
+
     DataInputStream input() {
         return in;
     }
 
     void write(byte[] bytes) throws IOException {
-        socket.getOutputStream().write(bytes);
+        if (tls != null) {
+            tls.write(bytes);
+        } else {
+            socket.getOutputStream().write(bytes);
+        }
     }
 
     /** Returns the body of the response, which must have a Content-Length unless it is empty. */

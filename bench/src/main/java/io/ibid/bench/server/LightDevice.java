@@ -1,10 +1,14 @@
 package io.ibid.bench.server;
 
+import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_INTERVAL_MS;
+import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_TIMEOUT_MS;
+
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.HashFilter;
@@ -15,24 +19,25 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device without a database. It speaks the sync protocol as a device does that has one subscription and nothing to upload, and drops
- * the documents that it receives. Used by one thread at a time, except for {@link #close}.
+ * A device without a database. On the wire it does what the SDK does with one subscription: it subscribes to its own small peer info too,
+ * uploads that a second after each connection and then every five minutes, answers and sends keepalives, and has the same timeouts. It
+ * drops the documents that it receives. Used by one thread at a time.
  */
-final class LightDevice implements Closeable {
+final class LightDevice {
     /** Selects one order. The arguments differ for each device, so the server cannot share the compiled query. */
-    private static final String QUERY = "SELECT * FROM orders WHERE store = :store OR courier = :device";
+    private static final String ORDERS = "SELECT * FROM orders WHERE store = :store OR courier = :device";
 
-    private static final long QUERY_ID = 1;
-    private static final long HEAD_COMMIT = 1;
+    private static final String OWN_REPORT = "SELECT * FROM " + DocumentKey.SMALL_PEER_INFO + " WHERE _id = :device";
+    private static final List<Long> QUERY_IDS = List.of(1L, 2L);
+    private static final long FIRST_REPORT_MS = 1_000;
+    private static final long REPORT_INTERVAL_MS = 300_000;
     private static final int BACKFILL_LANE = 1;
     private static final long CAPABILITIES = Message.Hello.LANES
             | Message.Hello.LAZY
@@ -40,77 +45,119 @@ final class LightDevice implements Closeable {
             | Message.Hello.LARGE_VECTORS
             | Message.Hello.LOGINS;
 
+    /** Called on the device's thread. */
+    interface Listener {
+        /** The server has admitted the device, and both have started to send. */
+        void onConnected();
+
+        /** An order has arrived, with its CUT. */
+        void onOrder();
+
+        /** The server has stored the first small peer info of this connection. */
+        void onReported();
+    }
+
     private final DeviceLogin login;
-    private final int store;
+    private final List<Message.Query> queries;
+    private final DeviceReport report;
     private final StoreId storeId = new StoreId(
             ThreadLocalRandom.current().nextLong(), ThreadLocalRandom.current().nextLong());
+    private long headCommit = 1;
 
     /** Stands for the resume token; null before the first sync. */
     private Message.@Nullable Cut lastCut;
 
-    private volatile @Nullable Connection connection;
-
     LightDevice(DeviceLogin login, int store) {
         this.login = login;
-        this.store = store;
+        this.report = new DeviceReport(login.key().toString());
+        Value.Struct arguments = Value.Struct.builder()
+                .put("store", Value.of(store))
+                .put("device", Value.of(login.key().toString()))
+                .build();
+        this.queries = List.of(
+                query(QUERY_IDS.getFirst(), ORDERS, arguments), query(QUERY_IDS.getLast(), OWN_REPORT, arguments));
     }
 
-    /** Dials, and returns when the device has received exactly one document and each side has acknowledged the other's backfill. */
-    void sync(ServerProcess server) throws IOException {
-        close();
-        Connection opened = new Connection(new WebSocket(server.sockets(), server.port(), "/_ditto"));
-        connection = opened;
-        opened.sync();
+    private static Message.Query query(long id, String text, Value.Struct arguments) {
+        SubscriptionQuery query = SubscriptionQuery.prepare(text, StatementOptions.FLEXIBLE, arguments);
+        return new Message.Query(id, query.canonicalText(), query.arguments(), Message.Position.NONE);
     }
 
-    /** Answers keepalives and CUTs, and reports each document when its CUT has arrived. Ends only by throwing. */
-    void listen(Runnable onDocument) throws IOException {
-        Connection open = Objects.requireNonNull(connection);
-        while (true) {
-            for (int documents = open.handleFrame(); documents > 0; documents--) {
-                onDocument.run();
-            }
+    /** Dials, and runs one session. Ends only by throwing. */
+    void runSession(ServerProcess server, Listener listener) throws IOException {
+        try (WebSocket socket = new WebSocket(server.port(), "/_ditto")) {
+            new Session(socket, listener).run();
         }
     }
 
-    @Override
-    public void close() throws IOException {
-        Connection open = connection;
-        if (open != null) {
-            open.socket.close();
-        }
+    private static long nowMs() {
+        return System.nanoTime() / 1_000_000;
     }
 
-    private final class Connection {
+    private final class Session {
         private final WebSocket socket;
+        private final Listener listener;
         private final long hlc = HybridClock.at(System.currentTimeMillis());
         private final FrameReader in = new FrameReader();
         private final FrameWriter out = new FrameWriter(hlc);
-
         private long serverRevision;
-        private int stagedDocuments;
+        private int stagedOrders;
+        private long sentReports;
+        private long lastReceivedMs = nowMs();
+        private long nextPingMs = Long.MAX_VALUE;
+        private long nextReportMs = Long.MAX_VALUE;
 
-        /** Whether the server has acknowledged this device's empty store, in this session or in its resume token. */
-        private boolean isAcknowledged;
+        /** Whether the server has our store and has answered our last CUT. */
+        private boolean maySendUnit;
 
-        Connection(WebSocket socket) {
+        Session(WebSocket socket, Listener listener) {
             this.socket = socket;
+            this.listener = listener;
         }
 
-        void sync() throws IOException {
+        void run() throws IOException {
             out.add(hello());
-            socket.send(out.take());
-            int documents = 0;
-            while (documents == 0 || !isAcknowledged) {
-                documents += handleFrame();
+            while (true) {
+                sendWhatIsDue();
+                long wakeMs = Math.min(
+                        Math.min(nextPingMs, maySendUnit ? nextReportMs : Long.MAX_VALUE),
+                        lastReceivedMs + KEEPALIVE_TIMEOUT_MS.value());
+                byte[] frame = socket.receive(wakeMs - nowMs());
+                if (frame != null) {
+                    lastReceivedMs = nowMs();
+                    nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value();
+                    handle(frame);
+                } else if (KEEPALIVE_TIMEOUT_MS.isReachedBy(nowMs() - lastReceivedMs)) {
+                    throw new IOException("the server was silent for " + KEEPALIVE_TIMEOUT_MS.value() + " ms");
+                }
             }
-            if (documents != 1) {
-                throw new BenchmarkFailure("the subscription brought " + documents + " documents instead of 1");
+        }
+
+        private void sendWhatIsDue() throws IOException {
+            long nowMs = nowMs();
+            if (nowMs >= nextPingMs) {
+                nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value();
+                out.add(new Message.Ping(false, nowMs));
             }
+            if (maySendUnit && nowMs >= nextReportMs) {
+                nextReportMs = nowMs + REPORT_INTERVAL_MS;
+                addReport();
+            }
+            if (out.size() > 0) {
+                socket.send(out.take());
+            }
+        }
+
+        private void addReport() {
+            maySendUnit = false;
+            headCommit++;
+            sentReports++;
+            int bytes = out.lane(0).append(report.key(), report.update());
+            out.add(new Message.Chunk(0, sentReports, headCommit, Message.NO_TAGS, bytes, List.of(), null));
+            out.add(new Message.Cut(headCommit, 0, 0, sentReports, 0, serverRevision, 0, Message.NO_TAGS));
         }
 
         private Message.Hello hello() {
-
             byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
             ThreadLocalRandom.current().nextBytes(nonce);
             return new Message.Hello(
@@ -119,7 +166,7 @@ final class LightDevice implements Closeable {
                     login.key().bytes(),
                     storeId,
                     false,
-                    HEAD_COMMIT,
+                    headCommit,
                     hlc,
                     nonce,
                     CAPABILITIES,
@@ -128,74 +175,52 @@ final class LightDevice implements Closeable {
                     login.jwt().getBytes(StandardCharsets.US_ASCII));
         }
 
-        /** Returns how many documents a CUT in the frame has closed. */
-        private int handleFrame() throws IOException {
-            byte[] frame = socket.receive();
+        private void handle(byte[] frame) throws IOException {
             if (frame[0] == ChannelId.REVOCATIONS.number()) {
                 socket.send(frame); // the digest of the revocations, of which neither side has any
-                return 0;
+                return;
             }
-            int closed = 0;
             in.open(frame);
             for (Message message = in.next(); message != null; message = in.next()) {
                 handle(message);
-                if (message instanceof Message.Cut) {
-                    closed += stagedDocuments;
-                    stagedDocuments = 0;
-                }
             }
-            if (out.size() > 0) {
-                socket.send(out.take());
-            }
-            return closed;
         }
 
         private void handle(Message message) throws IOException {
             switch (message) {
                 case Message.Hello hello -> subscribe(hello.storeId());
-                case Message.Ping ping -> out.add(new Message.Ping(true, ping.payload()));
-
+                case Message.Ping ping -> {
+                    if (!ping.isReply()) {
+                        out.add(new Message.Ping(true, ping.payload()));
+                    }
+                }
                 // From the server to the device.
                 case Message.ResumeOk ok ->
                     ok.queries().forEach(id -> out.add(new Message.Recon(id, new ReconStep.Open(Fingerprint.EMPTY))));
-                case Message.Chunk chunk -> stagedDocuments += chunk.entries().size();
+                case Message.Chunk chunk ->
+                    chunk.entries().forEach(entry -> stagedOrders += entry.key().equals(report.key()) ? 0 : 1);
                 case Message.Held held ->
                     out.add(new Message.Held(held.collection(), new HeldStep.Filter(HashFilter.of(new long[0], 0))));
-                case Message.Cut cut -> {
-                    out.add(new Message.Ack(cut.commit()));
-                    lastCut = cut;
-                }
-
+                case Message.Cut cut -> apply(cut);
                 // From the device to the server.
                 case Message.Subs subs -> serverRevision = subs.revision();
-                case Message.Resume resume -> {
-                    openLane(0, List.of());
-                    isAcknowledged = resume.commit() == HEAD_COMMIT;
-                    if (!isAcknowledged) {
-                        openLane(BACKFILL_LANE, List.of(Message.Query.EVERYTHING));
-                    }
-                }
+                case Message.Resume resume -> resume(resume);
                 case Message.Recon(long query, ReconStep.Open open) -> {
                     if (open.fingerprint().count() > 0) {
                         out.add(new Message.Recon(query, new ReconStep.Declined()));
                     }
-                    out.add(new Message.Cut(HEAD_COMMIT, 0, BACKFILL_LANE, 0, 0, serverRevision, 0, Message.NO_TAGS));
+                    out.add(new Message.Cut(headCommit, 0, BACKFILL_LANE, 0, 0, serverRevision, 0, Message.NO_TAGS));
                 }
-                case Message.Ack ack -> isAcknowledged = true;
-
-                default -> throw new IOException("unexpected message from the server: " + message);
+                case Message.Ack ack -> onAck();
+                case Message.Credit credit -> {} // the initial credit lasts for hundreds of reports
+                case Message.Fault fault -> throw new IOException("the server ended the session: " + fault.text());
+                default -> throw new BenchmarkFailure("unexpected message from the server: " + message);
             }
         }
 
         private void subscribe(StoreId serverStore) {
-            Value.Struct arguments = Value.Struct.builder()
-                    .put("store", Value.of(store))
-                    .put("device", Value.of(login.key().toString()))
-                    .build();
-            SubscriptionQuery query = SubscriptionQuery.prepare(QUERY, StatementOptions.FLEXIBLE, arguments);
-            Message.Query added =
-                    new Message.Query(QUERY_ID, query.canonicalText(), query.arguments(), Message.Position.NONE);
-            out.add(new Message.Subs(1, List.of(added), List.of()));
+            nextReportMs = nowMs() + FIRST_REPORT_MS;
+            out.add(new Message.Subs(1, queries, List.of()));
             out.add(
                     lastCut == null
                             ? new Message.Resume(serverStore, 0, 0, List.of(), Message.NO_TAGS, List.of())
@@ -203,13 +228,40 @@ final class LightDevice implements Closeable {
                                     serverStore,
                                     lastCut.commit(),
                                     lastCut.chain(),
-                                    List.of(QUERY_ID),
+                                    QUERY_IDS,
                                     Message.NO_TAGS,
                                     List.of()));
         }
 
-        private void openLane(int lane, List<Long> queries) {
-            out.add(new Message.ResumeOk(serverRevision, lane, queries, List.of(), 0, 0, 0));
+        private void apply(Message.Cut cut) {
+            out.add(new Message.Ack(cut.commit()));
+            lastCut = cut;
+            for (; stagedOrders > 0; stagedOrders--) {
+                listener.onOrder();
+            }
+        }
+
+        private void resume(Message.Resume resume) {
+            openLane(0, List.of());
+            maySendUnit = resume.commit() > 0;
+            if (!maySendUnit) {
+                openLane(BACKFILL_LANE, List.of(Message.Query.EVERYTHING));
+            }
+            listener.onConnected();
+        }
+
+        private void openLane(int lane, List<Long> ids) {
+            out.add(new Message.ResumeOk(serverRevision, lane, ids, List.of(), 0, 0, 0));
+        }
+
+        private void onAck() {
+            maySendUnit = true;
+            if (sentReports > 0) {
+                report.onAcknowledged();
+            }
+            if (sentReports == 1) {
+                listener.onReported();
+            }
         }
     }
 }

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
-import javax.net.SocketFactory;
 
 /** A closed loop of 32 clients: each sends its next request when it has the previous response. Measures requests per second. */
 public final class Load implements Rounds.Side {
@@ -55,7 +54,7 @@ public final class Load implements Rounds.Side {
     /** Each client posts statements on a connection of its own, and fails if a response lacks the expected text. */
     public static Load overHttp(Duration turn, int port, LongFunction<String> bodies, String expected) {
         return new Load(turn, () -> new Client() {
-            private final HttpConnection connection = new HttpConnection(SocketFactory.getDefault(), port);
+            private final HttpConnection connection = HttpConnection.plain(port);
 
             @Override
             public void request(long number) throws IOException {

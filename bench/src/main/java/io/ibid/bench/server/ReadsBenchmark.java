@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
-import javax.net.SocketFactory;
 
 /** Reads by id over HTTP. The reference is bare Helidon, which gets the same requests and repeats one of Ibid's responses. */
 record ReadsBenchmark(String name, int documents, Duration turn) implements Benchmark {
@@ -44,7 +43,7 @@ record ReadsBenchmark(String name, int documents, Duration turn) implements Benc
     }
 
     private static String responseTo(String body, BenchServer server) throws IOException {
-        try (HttpConnection connection = new HttpConnection(SocketFactory.getDefault(), server.port())) {
+        try (HttpConnection connection = HttpConnection.plain(server.port())) {
             return connection.post(BenchServer.EXECUTE_PATH, body);
         }
     }

@@ -7,11 +7,12 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.bench.server.ServerProcess.Gauge;
 import java.io.IOException;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
 
 /**
- * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it.
+ * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it,
+ * and the server has stored the small peer info of all.
  * The new process is cold, and no TLS session is resumed. Measured once, whatever the number of rounds.
  */
 record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
@@ -27,9 +28,13 @@ record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
                     deployment.writeToStore(http, store);
                 }
             }
+            long retriesBefore = deployment.retries();
+            Duration processorBefore = deployment.processorTime();
             long startNs = System.nanoTime();
             deployment.reconnectAll();
-            double seconds = (Collections.max(deployment.awaitAllDevices()) - startNs) / 1e9;
+            double seconds = (System.nanoTime() - startNs) / 1e9;
+            double processorMs =
+                    deployment.processorTime().minus(processorBefore).toNanos() / 1e6 / devices;
             double megabytes = deployment.read(Gauge.LIVE_BYTES) / 1e6;
             deployment.requireAllConnected();
             return List.of(
@@ -42,10 +47,11 @@ record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
                             "MB",
                             Better.LOWER,
                             null),
+                    Figure.of(name + "-cpu", "none", List.of(processorMs), Double.NaN, "ms/device", Better.LOWER, null),
                     Figure.of(
                             name + "-retries",
                             "none",
-                            List.of((double) deployment.retries()),
+                            List.of((double) deployment.retries() - retriesBefore),
                             Double.NaN,
                             "dials",
                             Better.LOWER,

@@ -6,9 +6,6 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.ChildJava;
 import io.ibid.bench.Heap;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.CertificateAuthority;
-import io.ibid.peer.transport.Pem;
-import io.ibid.peer.transport.TrustedCertificates;
 import io.ibid.server.tls.TlsChoice;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,14 +13,12 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.SocketFactory;
 
 /**
  * A server with TLS in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
@@ -34,7 +29,6 @@ final class ServerProcess implements AutoCloseable {
     static final int STORES = 100;
     static final long HEAP_BYTES = 1L << 30;
 
-    private static final String CA_FILE = "ca.pem";
     private static final long EXIT_SECONDS = 30;
 
     enum Gauge {
@@ -44,7 +38,6 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private final Process process;
-    private final SocketFactory sockets;
     private final int port;
 
     ServerProcess(Path folder) throws IOException {
@@ -57,16 +50,10 @@ final class ServerProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = (int) readNumber();
-        sockets = TrustedCertificates.read(folder.resolve(CA_FILE)).context().getSocketFactory();
     }
 
     int port() {
         return port;
-    }
-
-    /** Makes TLS sockets that trust this server's CA. */
-    SocketFactory sockets() {
-        return sockets;
     }
 
     long read(Gauge gauge) throws IOException {
@@ -114,9 +101,6 @@ final class ServerProcess implements AutoCloseable {
                         .toList());
             }
             server.database().sync().start(List.of(), List.of());
-            CertificateAuthority authority =
-                    CertificateAuthority.open(server.database().directory(), BenchServer.DATABASE);
-            Files.writeString(folder.resolve(CA_FILE), Pem.of(authority.certificate()));
             out.println(server.port());
             new BufferedReader(new InputStreamReader(System.in, UTF_8))
                     .lines()

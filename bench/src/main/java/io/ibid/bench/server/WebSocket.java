@@ -1,12 +1,15 @@
 package io.ibid.bench.server;
 
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
-/** A minimal WebSocket client for unfragmented binary messages below 64 KiB. Confined to one thread, except for {@link #close}. */
+/** A minimal WebSocket client for unfragmented binary messages below 64 KiB. Confined to one thread. */
 final class WebSocket implements Closeable {
     private static final int FINAL_BINARY = 0x82;
     private static final int MASKED = 0x80;
@@ -15,9 +18,10 @@ final class WebSocket implements Closeable {
 
     private final HttpConnection connection;
 
-    WebSocket(SocketFactory sockets, int port, String path) throws IOException {
-        connection = new HttpConnection(sockets, port);
+    WebSocket(int port, String path) throws IOException {
+        connection = HttpConnection.secure(port);
         try {
+            connection.setReadTimeout(CONNECT_TIMEOUT_MS.intValue());
             connection.upgradeToWebSocket(path);
         } catch (IOException e) {
             connection.close();
@@ -25,9 +29,16 @@ final class WebSocket implements Closeable {
         }
     }
 
-    byte[] receive() throws IOException {
+    /** Returns null if no message begins in time. */
+    byte @Nullable [] receive(long timeoutMs) throws IOException {
         DataInputStream in = connection.input();
-        int type = in.readUnsignedByte();
+        int type;
+        try {
+            connection.setReadTimeout(Math.clamp(timeoutMs, 1, Integer.MAX_VALUE));
+            type = in.readUnsignedByte();
+        } catch (SocketTimeoutException silent) {
+            return null;
+        }
         int length = in.readUnsignedByte();
         if (type != FINAL_BINARY || length > LENGTH_16_BITS) {
             throw new IOException("unexpected WebSocket frame of type " + type + " and length code " + length);

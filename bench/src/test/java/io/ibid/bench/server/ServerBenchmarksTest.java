@@ -89,7 +89,9 @@ final class ServerBenchmarksTest {
     void devices_resume_at_a_restarted_server_and_get_what_they_have_missed() throws IOException, InterruptedException {
         List<Measurement> lines = new ReconnectStormBenchmark("storm", 20).run(Settings.trial(folder));
 
-        assertThat(lines).extracting(Measurement::bench).containsExactly("storm", "storm-heap", "storm-retries");
+        assertThat(lines)
+                .extracting(Measurement::bench)
+                .containsExactly("storm", "storm-heap", "storm-cpu", "storm-retries");
         assertThat(lines.getFirst().value()).isPositive();
     }
 

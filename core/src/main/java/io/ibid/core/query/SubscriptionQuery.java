@@ -1,20 +1,19 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.data.ResultRow;
-import io.ibid.core.query.execution.Result;
-import io.ibid.core.query.expression.Limits;
-import io.ibid.core.query.data.Source;
-import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.query.data.IndexCatalogue;
-import io.ibid.core.error.IbidException;
-import java.util.function.Predicate;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.data.IndexCatalogue;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Compiler;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Preparation;
@@ -43,6 +42,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -307,7 +307,8 @@ public final class SubscriptionQuery implements RowFilter {
                 || available.stream()
                         .anyMatch(index -> index.keys().getFirst().path().equals(path));
         return criteria.stream()
-                .anyMatch(alternative -> alternative.stream().map(Criterion::path).allMatch(isIndexed));
+                .anyMatch(
+                        alternative -> alternative.stream().map(Criterion::path).allMatch(isIndexed));
     }
 
     /**

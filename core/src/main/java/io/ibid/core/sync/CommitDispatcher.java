@@ -170,8 +170,8 @@ final class CommitDispatcher {
 
     /** Asks the sender's own lanes, as an active session would, and does not use the index. */
     private static void verifyUnconcerned(Session session, Commit commit) {
-        boolean isConcerned =
-                !session.isEnded() && (!session.maySkipCommits() || session.sender().isConcernedBy(commit));
+        boolean isConcerned = !session.isEnded()
+                && (!session.maySkipCommits() || session.sender().isConcernedBy(commit));
         if (isConcerned) {
             throw new AssertionError("commit " + commit.id() + " has skipped a session that it concerns: " + session);
         }

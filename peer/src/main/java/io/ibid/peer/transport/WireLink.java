@@ -1,6 +1,5 @@
 package io.ibid.peer.transport;
 
-import java.util.concurrent.ThreadFactory;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES;
@@ -23,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,7 +50,8 @@ final class WireLink implements Link {
 
     private static final Outgoing END = new Outgoing(new byte[0], false);
 
-    private static final ThreadFactory WRITERS = Thread.ofVirtual().name("ibid-write").factory();
+    private static final ThreadFactory WRITERS =
+            Thread.ofVirtual().name("ibid-write").factory();
 
     private final Wire wire;
     private final boolean dialler;

@@ -11,11 +11,7 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.transport.PublicPoint;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.Signature;
-import java.security.interfaces.ECPublicKey;
 import java.text.ParseException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -65,8 +61,7 @@ final class Challenges {
      *
      * @param termStartMs when this server began to lead the database; 0 on a single server
      */
-    void redeem(String challenge, String signature, PeerKey device, long termStartMs)
-            throws LoginException {
+    void redeem(String challenge, String signature, PeerKey device, long termStartMs) throws LoginException {
         JWTClaimsSet claims = verify(challenge);
         if (!isSigned(challenge, signature, device)) {
             throw LoginException.rejected("the challenge is not signed with the peer key");
@@ -92,7 +87,9 @@ final class Challenges {
     private static boolean isSigned(String challenge, String signature, PeerKey device) {
         try {
             return new P256Key(device.bytes())
-                    .verifiesDer(challenge.getBytes(StandardCharsets.UTF_8), Base64.getUrlDecoder().decode(signature));
+                    .verifiesDer(
+                            challenge.getBytes(StandardCharsets.UTF_8),
+                            Base64.getUrlDecoder().decode(signature));
         } catch (IllegalArgumentException malformed) {
             return false;
         }

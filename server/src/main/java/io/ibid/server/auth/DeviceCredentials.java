@@ -1,6 +1,5 @@
 package io.ibid.server.auth;
 
-import java.util.concurrent.atomic.AtomicReference;
 import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
 
 import io.helidon.http.Headers;
@@ -24,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,15 +1,12 @@
 package io.ibid.server.auth;
 
-import io.ibid.peer.transport.PublicPoint;
 import static io.ibid.core.threshold.LoginThreshold.VERIFIED_TOKENS_BYTES;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSSigner;
-import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.crypto.ECDSASigner;
-import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.DeflateUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -19,6 +16,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.PublicPoint;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;

@@ -21,7 +21,6 @@ import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
 import java.io.InputStream;
 import java.security.SecureRandom;
-import java.security.interfaces.ECPublicKey;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -96,11 +95,7 @@ public final class Login {
                 throw LoginException.rejected("peerKey is missing, or is not a peer key");
             }
             client = device + " at " + client;
-            challenges.redeem(
-                    text(body, "challenge"),
-                    text(body, "signature"),
-                    device,
-                    termStartMs.of(database));
+            challenges.redeem(text(body, "challenge"), text(body, "signature"), device, termStartMs.of(database));
             Value.Struct response = credentials
                     .of(database)
                     .logIn(

@@ -112,8 +112,8 @@ public final class ClusterFront implements Member, MeterBinder, AutoCloseable {
     /** Opens the port for the other servers. */
     public void open(PeerAddress listen, Limits limits, Handler requests, WsRouting.Builder sockets) {
         devices.addTunnelsTo(sockets);
-        HttpEndpoint endpoint =
-                HttpEndpoint.open(listen.host(), listen.port(), tls, limits, requests, sockets, UpgradeGuard.NONE, () -> 0);
+        HttpEndpoint endpoint = HttpEndpoint.open(
+                listen.host(), listen.port(), tls, limits, requests, sockets, UpgradeGuard.NONE, () -> 0);
         ports.push(endpoint::close);
         address = reachable(listen.host(), endpoint.port());
     }

@@ -1,6 +1,5 @@
 package io.ibid.server.http;
 
-import java.util.function.IntSupplier;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
 import io.helidon.common.tls.Tls;
@@ -20,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An open HTTP port: the web server and its limits. */
@@ -52,14 +52,17 @@ public final class HttpEndpoint implements AutoCloseable {
             Handler requests,
             WsRouting.Builder sockets,
             UpgradeGuard upgrades,
- IntSupplier backlog) {
+            IntSupplier backlog) {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
         WebServer server = WebServer.builder()
                 .address(address)
                 .port(port)
-                .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates, backlog))
+                .tls(
+                        certificates == null
+                                ? Tls.builder().enabled(false).build()
+                                : ListenerTls.of(certificates, backlog))
                 .maxTcpConnections(ConnectionLimit.ofProcess())
                 .backlog(BACKLOG)
                 // Otherwise the second of two small writes waits up to 40 ms for the client's delayed ACK.

@@ -1,7 +1,5 @@
 package io.ibid.server.sync;
 
-import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.FrameReader;
 import static io.ibid.core.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
@@ -16,6 +14,8 @@ import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.wire.FrameReader;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.peer.transport.MessagePipe;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.Wire;

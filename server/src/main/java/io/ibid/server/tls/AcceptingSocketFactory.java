@@ -1,14 +1,14 @@
 package io.ibid.server.tls;
 
-import io.ibid.peer.transport.Rejections;
-import java.io.InterruptedIOException;
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.transport.Rejections;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,7 +1,6 @@
 package io.ibid.server.tls;
 
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_BACKLOG_TASKS;
-import java.util.function.IntSupplier;
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
 
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Starts TLS handshakes no faster than the processors finish them.

@@ -1,10 +1,10 @@
 package io.ibid.server.tls;
 
-import java.util.function.IntSupplier;
 import io.helidon.common.tls.Tls;
 import io.helidon.common.tls.TlsClientAuth;
 import io.helidon.common.tls.TlsConfig;
 import java.security.SecureRandom;
+import java.util.function.IntSupplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;

@@ -34,7 +34,8 @@ final class HttpEndpointTest {
                 Limits.DEFAULT,
                 (request, response) -> response.send(),
                 WsRouting.builder(),
-                UpgradeGuard.NONE, () -> 0);
+                UpgradeGuard.NONE,
+                () -> 0);
     }
 
     @Test

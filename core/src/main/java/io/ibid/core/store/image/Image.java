@@ -1,6 +1,5 @@
 package io.ibid.core.store.image;
 
-import java.util.function.Predicate;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Cursor;
@@ -21,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -158,7 +158,8 @@ public record Image(
 
     /** Returns -1 if no tombstone is of this hour or a later one. */
     private int nextTombstoneHour(int from) {
-        try (Cursor cursor = snapshot.scan(Keys.tombstonesFrom(from), Keys.after(new byte[] {Keys.TOMBSTONES}), false)) {
+        try (Cursor cursor =
+                snapshot.scan(Keys.tombstonesFrom(from), Keys.after(new byte[] {Keys.TOMBSTONES}), false)) {
             return cursor.next() ? Keys.reader(cursor.key()).fixed32() : -1;
         }
     }

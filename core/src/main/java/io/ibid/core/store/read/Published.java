@@ -1,12 +1,12 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;

@@ -97,7 +97,11 @@ public final class Keys {
 
     /** The prefix of one collection's tombstones of one hour. */
     public static byte[] tombstones(int hour, int collection) {
-        return new ByteWriter(16).u8(TOMBSTONES).fixed32(hour).varint(collection).toByteArray();
+        return new ByteWriter(16)
+                .u8(TOMBSTONES)
+                .fixed32(hour)
+                .varint(collection)
+                .toByteArray();
     }
 
     public static byte[] tombstone(int hour, int collection, DocumentId id) {

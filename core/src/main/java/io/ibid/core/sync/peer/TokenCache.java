@@ -1,12 +1,12 @@
 package io.ibid.core.sync.peer;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,9 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.Decided;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -13,6 +12,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.value.Value;
-import io.ibid.core.value.DocumentId;
-import java.util.Set;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.reconcile.HashFilter;
@@ -11,9 +8,12 @@ import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.env.Logs;
-import org.slf4j.Logger;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.store.image.ChangeEntry;
@@ -18,10 +17,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Lets a backfill from nothing find its documents by secondary indexes, instead of reading whole collections.
@@ -124,7 +123,11 @@ final class IndexedBackfill {
             }
         });
         entries.sort(LaneScan.ORDER);
-        log.debug("The backfill of {} to {} has {} documents by indexes", collections, context.remote().peerKey(), entries.size());
+        log.debug(
+                "The backfill of {} to {} has {} documents by indexes",
+                collections,
+                context.remote().peerKey(),
+                entries.size());
         return new Shortlist(collections, snapshot.commitId(), entries);
     }
 

@@ -5,7 +5,6 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -53,9 +52,7 @@ final class LaneScan implements AutoCloseable {
 
     private static boolean isAfter(ChangeEntry entry, long commit, @Nullable DocumentKey document) {
         return entry.commit() > commit
-                        || (entry.commit() == commit
-                                && document != null
-                                && entry.key().compareTo(document) > 0);
+                || (entry.commit() == commit && document != null && entry.key().compareTo(document) > 0);
     }
 
     private void add(Supplier<@Nullable ChangeEntry> entries) {

@@ -1,16 +1,16 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.DocumentId;
-import java.util.Objects;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.shared.QueryTable;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,19 +1,18 @@
 package io.ibid.core.sync.send;
 
-import java.util.stream.Stream;
-import java.util.SortedSet;
-import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.image.ChangeEntry;
-import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.sync.send.SendStream.Delivery;
 import io.ibid.core.sync.shared.RecentChanges;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -332,7 +331,8 @@ final class SendLane {
                     if (record != null && record.commit() == entry.commit()) {
                         appendIfSelected(entry, record);
                     } else if (shortlist == null || entry.commit() > shortlist.commit()) {
-                        throw new AssertionError("the change index names a version of " + entry.key() + " that is not stored");
+                        throw new AssertionError(
+                                "the change index names a version of " + entry.key() + " that is not stored");
                     }
                 }
                 seek(entry.commit(), entry.key());

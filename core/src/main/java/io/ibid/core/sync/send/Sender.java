@@ -82,7 +82,7 @@ public final class Sender {
                 new RepairQueue(host.writer(), remote.storeId()),
                 new OutgoingSetAside(host, session, remote, this::wake),
                 new SenderStatistics(),
- this::wake);
+                this::wake);
         this.subscriptions = new RemoteSubscriptions(context);
         this.lanes = new SendLanes(context);
         this.retained = new RetainedOffers(context, lanes);
@@ -276,8 +276,9 @@ public final class Sender {
             lane.skipTombstonesBefore(
                     remote.keepsTombstonesFrom(host.env().clock().wallMs()));
         }
-        BacklogEstimate.Position start =
-                toReconcile.isEmpty() ? lane.scanPosition() : new BacklogEstimate.Position(members.scannedCollections(), 0, null);
+        BacklogEstimate.Position start = toReconcile.isEmpty()
+                ? lane.scanPosition()
+                : new BacklogEstimate.Position(members.scannedCollections(), 0, null);
         // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
         boolean isEstimateSkipped = lane == lanes.live() && remote.supportsLanes() && session.isCrowded();
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped

@@ -65,7 +65,8 @@ final class Keepalive {
         long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
         long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) - leadMs;
         boolean needsPing = hasHello
-                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs))
+                && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(
+                        toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs))
                 && nowMs - lastPingMs >= intervalMs;
         if (needsPing) {
             lastPingMs = nowMs;
