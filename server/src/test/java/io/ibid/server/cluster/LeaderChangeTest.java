@@ -409,14 +409,9 @@ class LeaderChangeTest {
         assertThat(front.execute(SELECT + " ".repeat(100_000)).statusCode()).isEqualTo(200);
         await(
                 "a look at the idle connection",
-                () -> !coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS})
-                        .toString()
-                        .contains("never asked"));
+                () -> !coverage.gaps(IDLE_MEMBER_CONNECTION_MS).toString().contains("never asked"));
         try (Tuning.Scope scope = with(IDLE_MEMBER_CONNECTION_MS, 0)) {
-            await(
-                    "its expiry",
-                    () -> coverage.gaps(new Threshold[] {IDLE_MEMBER_CONNECTION_MS})
-                            .isEmpty());
+            await("its expiry", () -> coverage.gaps(IDLE_MEMBER_CONNECTION_MS).isEmpty());
         }
 
         leader.link.holdsRequests = true;
@@ -426,9 +421,17 @@ class LeaderChangeTest {
         int connections = leader.link.accepted.get();
         CompletableFuture<HttpResponse<String>> read = front.begin(SELECT);
         await("a handshake", () -> leader.link.accepted.get() > connections);
-        try (Tuning.Scope scope = with(LEADER_RELEASE_MS, 0)) {
+        try (Tuning.Scope scope = FakeCluster.patient()
+                .with(LEADER_RELEASE_MS, 0)
+                .with(FORMER_LEADER_SILENCE_MS, 60_000)
+                .recordingTo(coverage)
+                .install()) {
             cluster.lead("demo", front);
+            await(
+                    "a look at the silent server",
+                    () -> !coverage.gaps(FORMER_LEADER_SILENCE_MS).toString().contains("never asked"));
         }
+        assertThat(new LeaderWait().hasExpired()).isFalse();
         assertThat(read.join().statusCode()).isEqualTo(200);
         // ApiClientRetryTest has both sides of the last one.
         assertThat(coverage.gaps(ForwardingThreshold.values())).containsExactly("CLIENT_RETRY_MS was never asked");

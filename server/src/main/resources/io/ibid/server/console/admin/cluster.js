@@ -26,7 +26,7 @@ function Servers({ servers }) {
   const status = ({ error }) =>
     error === null ? html`<${Badge} tone="success" dot>Up<//>` : html`<${Badge} tone="danger" dot>Unreachable<//> <span class="muted">${error}</span>`;
   const columns = [
-    { title: 'Server', cell: ({ name, self }) => html`<span class="row"><strong>${name}</strong>${self && html`<${Badge}>responding<//>`}</span>` },
+    { title: 'Server', cell: ({ name, self }) => html`<span class="row"><strong>${name}</strong>${self && html`<${Badge}>this server<//>`}</span>` },
     { title: 'URL', class: 'mono nowrap', cell: ({ url }) => url },
     { title: 'Version', class: 'nowrap', cell: ({ version }) => version },
     { title: 'Leads', cell: ({ leads }) => (leads.length > 0 ? leads.join(', ') : html`<span class="muted">nothing</span>`) },
