@@ -78,6 +78,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
      * @throws IbidException if it would wait in vain
      */
     public void awaitReady(Server server) throws InterruptedException {
+        WarmUp.run();
         long warnAtNs = System.nanoTime() + WAIT_WARNING.toNanos();
         while (true) {
             String obstacle = obstacle();
