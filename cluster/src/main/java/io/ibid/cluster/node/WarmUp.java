@@ -21,9 +21,11 @@ final class WarmUp {
     private WarmUp() {}
 
     static void run() {
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "warm-up").under(Map.of()))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(DatabaseOptions.peer(null, "warm-up").under(Map.of()))) {
             for (String statement : STATEMENTS) {
-                database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+                database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                        .close();
             }
         } catch (IbidException e) {
             LOG.info("Cannot warm up, so the first failover to this server will take longer: {}", e.getMessage());

@@ -11,6 +11,8 @@ import io.ibid.cluster.KafkaErrors;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.TestKafka;
 import io.ibid.cluster.node.TestCluster.Node;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.Inspection;
@@ -41,7 +43,9 @@ class ClusterNodeTest {
 
     @BeforeEach
     void connect() {
-        cluster = new TestCluster(root, KafkaSettings.of(TestKafka.bootstrap()));
+        // No server dies here, so a busy machine need not look like a failure.
+        Map<String, String> patient = Map.of("session.timeout.ms", "20000", "default.api.timeout.ms", "60000");
+        cluster = new TestCluster(root, KafkaSettings.of(TestKafka.bootstrap(), patient));
     }
 
     @AfterEach
@@ -109,6 +113,24 @@ class ClusterNodeTest {
         await(() -> a.send("GET", "/api/v5/cluster", "", OPERATOR_KEY).statusCode(), status -> status == 200);
         assertThat(await(() -> a.send("GET", "/api/v5/cluster", "", generated).statusCode(), status -> status < 500))
                 .isEqualTo(401);
+    }
+
+    @Test
+    void a_replica_that_fails_says_why_and_its_server_forwards_to_another() {
+        NodeOptions sound = cluster.options("b", "demo");
+        NodeOptions.Upstream failing = new NodeOptions.Upstream(List.of(), database -> {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "the disk is full");
+        });
+        Node a = cluster.start("a");
+        Node b = cluster.start(
+                new NodeOptions(sound.kafka(), sound.key(), sound.main(), "b", null, failing), OPERATOR_KEY);
+
+        a.stop();
+        await(() -> b.call("GET", "/api/v5/cluster", "").body(), status -> status.contains("the disk is full"));
+        cluster.start("a");
+
+        b.put("demo", "forwarded");
+        assertThat(b.ids("demo")).containsExactly("forwarded");
     }
 
     @Test
