@@ -12,7 +12,8 @@ record Condition(String text, Map<String, ?> arguments, Predicate<Document> hold
 
     static Condition idIn(List<String> ids) {
         Set<String> lookup = Set.copyOf(ids);
-        return new Condition("_id IN :ids", Map.of("ids", ids), document -> lookup.contains(document.id()));
+        String name = "ids" + Integer.toUnsignedString(ids.hashCode()); // one statement may have two lists
+        return new Condition("_id IN :" + name, Map.of(name, ids), document -> lookup.contains(document.id()));
     }
 
     Condition and(Condition other) {
