@@ -12,7 +12,7 @@ import java.util.List;
 /** The time from an HTTP write until a device has the document and its CUT, when all devices subscribe to that document. */
 record BroadcastBenchmark(String name, int devices, int writesPerRound) implements Benchmark {
     private static final double GOAL_MS = 100;
-    private static final int WARM_UP_ROUNDS = 5;
+    private static final int WARM_UP_ROUNDS = 10;
 
     /** Lets the server take the acknowledgements of the previous write. */
     private static final long PAUSE_MS = 100;

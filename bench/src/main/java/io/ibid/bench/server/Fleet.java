@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Connects {@link LightDevice}s to a server, and keeps them connected, each on a virtual thread. Confined to one thread. */
+/** Connects {@link LightDevice}s to a server, and keeps them connected. Each dials on a virtual thread. Confined to one thread. */
 final class Fleet implements AutoCloseable {
     private static final int WORKERS = 4;
 
@@ -44,6 +44,10 @@ final class Fleet implements AutoCloseable {
     private final Queue<Long> arrivalsNs = new ConcurrentLinkedQueue<>();
 
     private final Semaphore arrivals = new Semaphore(0);
+
+    private final Poller poller = new Poller();
+
+    Fleet() throws IOException {}
 
     /** The server's process inherits the limit, and needs as many files. */
     static void requireFileLimit(int devices) {
@@ -104,7 +108,7 @@ final class Fleet implements AutoCloseable {
         private @Nullable Thread thread;
         private volatile boolean isStopped;
 
-        // Of the device's thread. Each runs only once after a start.
+        // Each runs only once after a start.
         private Runnable onConnected = () -> {};
         private Runnable onReported = () -> {};
 
@@ -125,7 +129,7 @@ final class Fleet implements AutoCloseable {
             long delayMs = DIAL_SHORT_BACKOFF_MS.value();
             while (!isStopped) {
                 try {
-                    device.runSession(server, this);
+                    device.runSession(server, poller, this);
                 } catch (RuntimeException e) {
                     lastFailure = e;
                     return;
@@ -166,7 +170,7 @@ final class Fleet implements AutoCloseable {
             onReported = () -> {};
         }
 
-        /** The interrupt closes the socket. */
+        /** The interrupted thread closes its socket. */
         void stop() {
             isStopped = true;
             if (thread != null) {
@@ -196,7 +200,7 @@ final class Fleet implements AutoCloseable {
 
     /** Disconnects all devices until {@link #reconnect}. */
     void disconnect() throws InterruptedException {
-        close();
+ members.forEach(Member::stop);
         for (Member member : members) {
             member.join();
         }
@@ -229,6 +233,7 @@ final class Fleet implements AutoCloseable {
 
     @Override
     public void close() {
-        members.forEach(Member::stop);
+ members.forEach(Member::stop);
+ poller.close();
     }
 }

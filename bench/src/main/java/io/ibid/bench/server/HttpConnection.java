@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /** A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server. Confined to one thread. */
@@ -41,14 +42,14 @@ final class HttpConnection implements Closeable {
     }
 
     private void connect() throws IOException {
-        socket = new Socket(Proxy.NO_PROXY);
+        socket = hasTls ? SocketChannel.open().socket() : new Socket(Proxy.NO_PROXY);
         try {
             socket.connect(
                     new InetSocketAddress(InetAddress.getAllByName(BenchServer.HOST)[0], port),
                     CONNECT_TIMEOUT_MS.intValue());
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(CONNECT_TIMEOUT_MS.intValue());
-            tls = hasTls ? LightTls.connect(socket) : null;
+            tls = hasTls ? LightTls.connect(channel()) : null;
             socket.setSoTimeout(READ_TIMEOUT_MS);
             in = new DataInputStream(
                     tls != null ? tls : new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
@@ -80,6 +81,11 @@ final class HttpConnection implements Closeable {
 
     void setReadTimeout(int timeoutMs) throws IOException {
         socket.setSoTimeout(timeoutMs);
+    }
+
+    /** Only with TLS. */
+    SocketChannel channel() {
+        return socket.getChannel();
     }
 
     DataInputStream input() {

@@ -45,7 +45,7 @@ final class LightDevice {
             | Message.Hello.LARGE_VECTORS
             | Message.Hello.LOGINS;
 
-    /** Called on the device's thread. */
+    /** Called on the poller's thread, or before that on the dialing one. */
     interface Listener {
         /** The server has admitted the device, and both have started to send. */
         void onConnected();
@@ -84,17 +84,15 @@ final class LightDevice {
     }
 
     /** Dials, and runs one session. Ends only by throwing. */
-    void runSession(ServerProcess server, Listener listener) throws IOException {
+    void runSession(ServerProcess server, Poller poller, Listener listener) throws IOException {
         try (WebSocket socket = new WebSocket(server.port(), "/_ditto")) {
-            new Session(socket, listener).run();
+            Session session = new Session(socket, listener);
+ session.start();
+ poller.run(socket.channel(), session);
         }
     }
 
-    private static long nowMs() {
-        return System.nanoTime() / 1_000_000;
-    }
-
-    private final class Session {
+    private final class Session implements Poller.Session {
         private final WebSocket socket;
         private final Listener listener;
         private final long hlc = HybridClock.at(System.currentTimeMillis());
@@ -103,7 +101,7 @@ final class LightDevice {
         private long serverRevision;
         private int stagedOrders;
         private long sentReports;
-        private long lastReceivedMs = nowMs();
+        private long lastReceivedMs = Poller.nowMs();
         private long nextPingMs = Long.MAX_VALUE;
         private long nextReportMs = Long.MAX_VALUE;
 
@@ -115,34 +113,42 @@ final class LightDevice {
             this.listener = listener;
         }
 
-        void run() throws IOException {
+        void start() throws IOException {
             out.add(hello());
-            while (true) {
-                sendWhatIsDue();
-                long wakeMs = Math.min(
-                        Math.min(nextPingMs, maySendUnit ? nextReportMs : Long.MAX_VALUE),
-                        lastReceivedMs + KEEPALIVE_TIMEOUT_MS.value());
-                byte[] frame = socket.receive(wakeMs - nowMs());
-                if (frame != null) {
-                    lastReceivedMs = nowMs();
-                    nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value();
-                    handle(frame);
-                } else if (KEEPALIVE_TIMEOUT_MS.isReachedBy(nowMs() - lastReceivedMs)) {
-                    throw new IOException("the server was silent for " + KEEPALIVE_TIMEOUT_MS.value() + " ms");
-                }
+            flush();
+            if (socket.hasBuffered()) {
+                onReadable();
             }
         }
 
-        private void sendWhatIsDue() throws IOException {
-            long nowMs = nowMs();
+        @Override
+        public void onReadable() throws IOException {
+            lastReceivedMs = Poller.nowMs();
+            nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value();
+            do {
+                handle(socket.receive());
+                flush();
+            } while (socket.hasBuffered());
+        }
+
+        @Override
+        public void onTick(long nowMs) throws IOException {
+            if (KEEPALIVE_TIMEOUT_MS.isReachedBy(nowMs - lastReceivedMs)) {
+                throw new IOException("the server was silent for " + KEEPALIVE_TIMEOUT_MS.value() + " ms");
+            }
             if (nowMs >= nextPingMs) {
                 nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value();
                 out.add(new Message.Ping(false, nowMs));
+ flush();
             }
             if (maySendUnit && nowMs >= nextReportMs) {
                 nextReportMs = nowMs + REPORT_INTERVAL_MS;
                 addReport();
-            }
+ flush();
+}
+}
+
+ private void flush() throws IOException {
             if (out.size() > 0) {
                 socket.send(out.take());
             }
@@ -219,7 +225,7 @@ final class LightDevice {
         }
 
         private void subscribe(StoreId serverStore) {
-            nextReportMs = nowMs() + FIRST_REPORT_MS;
+            nextReportMs = lastReceivedMs + FIRST_REPORT_MS;
             out.add(new Message.Subs(1, queries, List.of()));
             out.add(
                     lastCut == null

@@ -9,7 +9,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -52,7 +52,7 @@ final class LightTls extends InputStream {
     private static final byte[] SERVER_KEY_SHARE = HexFormat.of().parseHex("00330024001d0020");
 
     private final DataInputStream in;
-    private final OutputStream out;
+    private final ChannelStream out;
     private final Mac mac = Mac.getInstance("HmacSHA384");
     private final ByteArrayOutputStream handshake = new ByteArrayOutputStream(0);
     private Direction reading;
@@ -60,17 +60,17 @@ final class LightTls extends InputStream {
     private ByteBuffer received = ByteBuffer.allocate(0);
 
     /** Runs the handshake. */
-    static LightTls connect(Socket socket) throws IOException {
+    static LightTls connect(SocketChannel channel) throws IOException {
         try {
-            return new LightTls(socket);
+            return new LightTls(channel);
         } catch (GeneralSecurityException e) {
             throw new IOException("the TLS handshake failed", e);
         }
     }
 
-    private LightTls(Socket socket) throws IOException, GeneralSecurityException {
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1_024));
-        out = socket.getOutputStream();
+    private LightTls(SocketChannel channel) throws IOException, GeneralSecurityException {
+        out = new ChannelStream(channel);
+ in = new DataInputStream(new BufferedInputStream(out, 1_024));
         byte[] shared = exchangeKeys();
 
         byte[] zeros = new byte[HASH_BYTES];
@@ -177,17 +177,14 @@ final class LightTls extends InputStream {
         return record;
     }
 
-    /** Returns a record with its header. After a {@link SocketTimeoutException} it may be called again. */
+    /** Returns a record with its header. */
     private byte[] readRecord() throws IOException {
         int type = in.readUnsignedByte();
-        try {
-            in.readShort();
+        in.readShort();
             byte[] record = newRecord(type, in.readUnsignedShort());
             in.readFully(record, HEADER_BYTES, record.length - HEADER_BYTES);
             return record;
-        } catch (SocketTimeoutException e) {
-            throw new IOException("a TLS record is incomplete", e);
-        }
+        
     }
 
     /** Returns the content of the next record, followed by a byte with its type. */
@@ -215,6 +212,12 @@ final class LightTls extends InputStream {
         int count = length == 0 ? 0 : Math.min(length, fill().remaining());
         received.get(bytes, offset, count);
         return count;
+    }
+
+    /** Counts encrypted bytes too. */
+    @Override
+    public int available() throws IOException {
+        return received.remaining() + in.available();
     }
 
     private ByteBuffer fill() throws IOException {

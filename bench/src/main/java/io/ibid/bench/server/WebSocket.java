@@ -5,7 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
+import java.nio.channels.SocketChannel;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +29,18 @@ final class WebSocket implements Closeable {
         }
     }
 
-    /** Returns null if no message begins in time. */
-    byte @Nullable [] receive(long timeoutMs) throws IOException {
+    SocketChannel channel() {
+        return connection.channel();
+    }
+
+    /** Whether a part of a message has been read from the channel already. */
+    boolean hasBuffered() throws IOException {
+        return connection.input().available() > 0;
+    }
+
+    byte[] receive() throws IOException {
         DataInputStream in = connection.input();
-        int type;
-        try {
-            connection.setReadTimeout(Math.clamp(timeoutMs, 1, Integer.MAX_VALUE));
-            type = in.readUnsignedByte();
-        } catch (SocketTimeoutException silent) {
-            return null;
-        }
+        int type = in.readUnsignedByte();
         int length = in.readUnsignedByte();
         if (type != FINAL_BINARY || length > LENGTH_16_BITS) {
             throw new IOException("unexpected WebSocket frame of type " + type + " and length code " + length);

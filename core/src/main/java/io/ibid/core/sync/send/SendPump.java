@@ -189,7 +189,11 @@ final class SendPump {
                     "more than " + SyncThreshold.BACKLOG_COMMITS.value() + " commits wait to be looked at");
         } else if (departures.hasUnchecked() && lanes.withFullQueue().isEmpty()) {
             departures.checkSome();
-            wake();
+            if (session.isCrowded() && !departures.hasUnchecked()) {
+                step(); // a further turn would wait for the checks of all other sessions
+            } else {
+                wake();
+            }
         } else if (SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
             wakesOnDrain = true;
         } else {

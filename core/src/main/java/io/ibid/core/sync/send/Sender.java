@@ -236,7 +236,7 @@ public final class Sender {
      */
     private boolean canReportEvictions(Published snapshot) {
         return !SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions())
-                || (host.config().isServer() && snapshot.token(remote.storeId()) != null);
+                || (host.access().serves(remote) && snapshot.token(remote.storeId()) != null);
     }
 
     // ---- opening lanes

@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class SyncStatus {
     private static final long REFRESH_DELAY_MS_MIN = 50;
 
-    /** A refresh copies the list of all known peers. The delay grows with their number, so that refreshes take a bounded share of the loop. */
-    private static final int PEERS_PER_DELAY_MS = 20;
+    private static final long REFRESH_DELAY_MS_MAX = 1_000;
+
+    /** A refresh may rebuild the entries of all peers. The delay grows with their number, so that refreshes take a small share of the loop. */
+    private static final int PEERS_PER_DELAY_MS = 2;
 
     /** The connections of a database. Loop only. */
     public interface Connections {
@@ -105,7 +107,7 @@ public final class SyncStatus {
 
     /** Loop only. Something that the rows show may have changed. */
     public void scheduleRefresh() {
-        refreshTimer.schedule(Math.max(REFRESH_DELAY_MS_MIN, host.peers().all().size() / PEERS_PER_DELAY_MS));
+        refreshTimer.schedule(Math.clamp(host.peers().all().size() / PEERS_PER_DELAY_MS, REFRESH_DELAY_MS_MIN, REFRESH_DELAY_MS_MAX));
     }
 
     /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
