@@ -45,7 +45,7 @@ final class ServerProcess implements AutoCloseable {
         Stream<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.endsWith("UseCompactObjectHeaders"));
         List<String> options =
-                Stream.concat(objectLayout, Stream.of("-Xmx" + HEAP_BYTES)).toList();
+                Stream.concat(objectLayout, Stream.of("-Xms" + HEAP_BYTES, "-Xmx" + HEAP_BYTES)).toList();
         process = new ProcessBuilder(ChildJava.command(ServerProcess.class, options, folder.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
