@@ -50,6 +50,6 @@ final class ChannelStream extends InputStream {
         if (CONNECT_TIMEOUT_MS.isExceededBy((System.nanoTime() - startNs) / 1_000_000)) {
             throw new SocketTimeoutException("the connection has stalled inside a message");
         }
-        Thread.yield();
+        Thread.onSpinWait();
     }
 }

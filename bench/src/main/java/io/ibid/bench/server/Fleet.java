@@ -200,7 +200,7 @@ final class Fleet implements AutoCloseable {
 
     /** Disconnects all devices until {@link #reconnect}. */
     void disconnect() throws InterruptedException {
- members.forEach(Member::stop);
+        members.forEach(Member::stop);
         for (Member member : members) {
             member.join();
         }
@@ -233,7 +233,7 @@ final class Fleet implements AutoCloseable {
 
     @Override
     public void close() {
- members.forEach(Member::stop);
- poller.close();
+        members.forEach(Member::stop);
+        poller.close();
     }
 }

@@ -87,8 +87,8 @@ final class LightDevice {
     void runSession(ServerProcess server, Poller poller, Listener listener) throws IOException {
         try (WebSocket socket = new WebSocket(server.port(), "/_ditto")) {
             Session session = new Session(socket, listener);
- session.start();
- poller.run(socket.channel(), session);
+            session.start();
+            poller.run(socket.channel(), session);
         }
     }
 
@@ -139,16 +139,16 @@ final class LightDevice {
             if (nowMs >= nextPingMs) {
                 nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value();
                 out.add(new Message.Ping(false, nowMs));
- flush();
+                flush();
             }
             if (maySendUnit && nowMs >= nextReportMs) {
                 nextReportMs = nowMs + REPORT_INTERVAL_MS;
                 addReport();
- flush();
-}
-}
+                flush();
+            }
+        }
 
- private void flush() throws IOException {
+        private void flush() throws IOException {
             if (out.size() > 0) {
                 socket.send(out.take());
             }

@@ -8,10 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.SocketChannel;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -70,7 +68,7 @@ final class LightTls extends InputStream {
 
     private LightTls(SocketChannel channel) throws IOException, GeneralSecurityException {
         out = new ChannelStream(channel);
- in = new DataInputStream(new BufferedInputStream(out, 1_024));
+        in = new DataInputStream(new BufferedInputStream(out, 1_024));
         byte[] shared = exchangeKeys();
 
         byte[] zeros = new byte[HASH_BYTES];
@@ -181,10 +179,9 @@ final class LightTls extends InputStream {
     private byte[] readRecord() throws IOException {
         int type = in.readUnsignedByte();
         in.readShort();
-            byte[] record = newRecord(type, in.readUnsignedShort());
-            in.readFully(record, HEADER_BYTES, record.length - HEADER_BYTES);
-            return record;
-        
+        byte[] record = newRecord(type, in.readUnsignedShort());
+        in.readFully(record, HEADER_BYTES, record.length - HEADER_BYTES);
+        return record;
     }
 
     /** Returns the content of the next record, followed by a byte with its type. */

@@ -31,7 +31,8 @@ final class Poller implements AutoCloseable {
 
     private final Selector selector = Selector.open();
     private final Queue<Entry> added = new ConcurrentLinkedQueue<>();
-    private final Thread thread = Thread.ofPlatform().name("bench-poller").daemon().unstarted(this::poll);
+    private final Thread thread =
+            Thread.ofPlatform().name("bench-poller").daemon().unstarted(this::poll);
 
     Poller() throws IOException {
         thread.start();
@@ -70,7 +71,8 @@ final class Poller implements AutoCloseable {
                 long nowMs = nowMs();
                 if (nowMs >= tickAtMs) {
                     tickAtMs = nowMs + TICK_MS;
-                    selector.keys().forEach(key -> step((Entry) key.attachment(), entry -> entry.session.onTick(nowMs)));
+                    selector.keys()
+                            .forEach(key -> step((Entry) key.attachment(), entry -> entry.session.onTick(nowMs)));
                 }
             }
         } catch (IOException e) {

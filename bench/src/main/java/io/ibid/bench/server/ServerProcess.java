@@ -44,8 +44,8 @@ final class ServerProcess implements AutoCloseable {
 
         Stream<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.endsWith("UseCompactObjectHeaders"));
-        List<String> options =
-                Stream.concat(objectLayout, Stream.of("-Xms" + HEAP_BYTES, "-Xmx" + HEAP_BYTES)).toList();
+        List<String> options = Stream.concat(objectLayout, Stream.of("-Xms" + HEAP_BYTES, "-Xmx" + HEAP_BYTES))
+                .toList();
         process = new ProcessBuilder(ChildJava.command(ServerProcess.class, options, folder.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -5,9 +5,8 @@ import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.nio.channels.SocketChannel;
 
 /** A minimal WebSocket client for unfragmented binary messages below 64 KiB. Confined to one thread. */
 final class WebSocket implements Closeable {

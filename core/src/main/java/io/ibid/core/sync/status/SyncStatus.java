@@ -107,7 +107,8 @@ public final class SyncStatus {
 
     /** Loop only. Something that the rows show may have changed. */
     public void scheduleRefresh() {
-        refreshTimer.schedule(Math.clamp(host.peers().all().size() / PEERS_PER_DELAY_MS, REFRESH_DELAY_MS_MIN, REFRESH_DELAY_MS_MAX));
+        refreshTimer.schedule(
+                Math.clamp(host.peers().all().size() / PEERS_PER_DELAY_MS, REFRESH_DELAY_MS_MIN, REFRESH_DELAY_MS_MAX));
     }
 
     /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
