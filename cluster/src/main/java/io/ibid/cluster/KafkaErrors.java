@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the exceptions of Kafka's clients into sentences for operators. */
 public final class KafkaErrors {
@@ -53,7 +54,7 @@ public final class KafkaErrors {
     public static String reason(Throwable failure) {
         List<String> messages = new ArrayList<>();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            String message = cause instanceof NoSuchFileException ? "no such file" : cause.getMessage();
+            String message = message(cause);
             boolean isWrapper = cause.getCause() != null
                     && (message == null || message.matches("Failed to (construct|create new) .*|([\\w$]+\\.){2}.*"));
             String text = (message == null ? cause.getClass().getSimpleName() : message).replaceFirst("\\.\\s*$", "");
@@ -62,5 +63,13 @@ public final class KafkaErrors {
             }
         }
         return String.join(": ", messages);
+    }
+
+    private static @Nullable String message(Throwable failure) {
+        String message = failure instanceof NoSuchFileException ? "no such file" : failure.getMessage();
+        // The parser of JAAS quotes the words that it rejects, and one of them may be the password.
+        return message != null && message.contains("' in JAAS config")
+                ? "sasl.jaas.config is malformed; expected MODULE required name=\"value\" ...;"
+                : message;
     }
 }

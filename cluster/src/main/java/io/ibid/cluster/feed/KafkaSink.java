@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -77,7 +78,8 @@ final class KafkaSink implements Sink {
     }
 
     private static int requestTimeoutMs(Map<String, Object> config) {
-        return Integer.parseInt(String.valueOf(config.get("request.timeout.ms")).strip());
+        String name = "request.timeout.ms";
+        return (Integer) ConfigDef.parseType(name, config.get(name), ConfigDef.Type.INT);
     }
 
     private void createTopicIfAbsent() throws ExecutionException, InterruptedException {
@@ -190,13 +192,7 @@ final class KafkaSink implements Sink {
     }
 
     private SinkException failure(String operation, Exception cause) {
-        String reason = KafkaErrors.reason(cause);
-        for (Throwable inner = cause; inner != null; inner = inner.getCause()) {
-            if (inner instanceof IllegalArgumentException) { // the parser of JAAS quotes the words that it rejects
-                reason = "Kafka's client rejects its properties; check sasl.jaas.config and the numbers";
-            }
-        }
-        return new SinkException("cannot " + operation + " the topic " + topic + " at " + settings + ": " + reason);
+        return new SinkException("cannot " + operation + " the topic " + topic + " at " + settings + ": " + KafkaErrors.reason(cause));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ibid.cluster.replica;
 
 import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.KafkaErrors;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
@@ -86,7 +87,7 @@ public final class KafkaLog implements ReplicationLog {
             } catch (InterruptedException | InterruptException closing) {
                 return;
             } catch (RuntimeException e) {
-                appendFailure = describe(e);
+                appendFailure = KafkaErrors.reason(e);
                 outgoing.clear();
             }
         }
@@ -121,7 +122,7 @@ public final class KafkaLog implements ReplicationLog {
     }
 
     private void sent(@Nullable Exception failure) {
-        appendFailure = failure == null ? null : describe(failure);
+        appendFailure = failure == null ? null : KafkaErrors.reason(failure);
         if (failure != null) {
             LOG.debug("Cannot append to the topic {}: {}", name(), appendFailure);
         }
@@ -184,11 +185,11 @@ public final class KafkaLog implements ReplicationLog {
         } catch (WakeupException e) {
             throw e;
         } catch (InvalidOffsetException e) {
-            throw new OutOfRangeException(describe(e));
+            throw new OutOfRangeException(KafkaErrors.reason(e));
         } catch (KafkaException e) {
             throw new IbidException(
                     ErrorCode.CLUSTER_UNAVAILABLE,
-                    "cannot read the topic " + name() + " from " + settings.brokers() + ": " + describe(e),
+                    "cannot read the topic " + name() + " from " + settings.brokers() + ": " + KafkaErrors.reason(e),
                     e);
         }
     }
@@ -202,11 +203,6 @@ public final class KafkaLog implements ReplicationLog {
         created.assign(List.of(partition));
         consumer = created;
         return created;
-    }
-
-    private static String describe(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure.getMessage() + (cause == null ? "" : ": " + cause.getMessage());
     }
 
     @Override
