@@ -5,6 +5,8 @@ import static io.ibid.core.threshold.FeedThreshold.FEED_WEBHOOK_TIMEOUT_MS;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.server.auth.ProviderClient;
 import io.ibid.server.auth.WebhookSigner;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,12 +19,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 
 /** Posts each event in a signed request. Follows no redirects, and never quotes the URL or a response. */
 final class WebhookSink implements Sink {
+    /**
+     * How often a request is repeated at once if its connection closes without a response. The JDK's client reuses connections that the webhook
+     * is about to close, such as every one of an HTTP/1.0 server, and does not repeat a POST itself.
+     */
+    private static final int CONNECTION_RETRIES = 3;
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final URI url;
@@ -42,7 +52,7 @@ final class WebhookSink implements Sink {
         int confirmed = 0;
         try {
             for (FeedEvent event : independentPrefix(events)) {
-                responses.add(http.sendAsync(request(event), HttpResponse.BodyHandlers.discarding()));
+                responses.add(post(event));
             }
             for (; confirmed < responses.size(); confirmed++) {
                 requireSuccess(responses.get(confirmed), deadlineNs);
@@ -67,6 +77,33 @@ final class WebhookSink implements Sink {
                 .limit(concurrency)
                 .takeWhile(event -> !event.isRequeryRequired() && documents.add(ByteBuffer.wrap(event.key())))
                 .toList();
+    }
+
+    /** Cancelling the result aborts the request and its retries. */
+    private CompletableFuture<HttpResponse<Void>> post(FeedEvent event) {
+        CompletableFuture<HttpResponse<Void>> result = new CompletableFuture<>();
+        attempt(request(event), CONNECTION_RETRIES, result);
+        return result;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the outcome goes to the result
+    private void attempt(HttpRequest request, int retries, CompletableFuture<HttpResponse<Void>> result) {
+        CompletableFuture<HttpResponse<Void>> sent = http.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+        result.whenComplete((response, failure) -> sent.cancel(true));
+        sent.whenComplete((response, failure) -> {
+            if (failure == null) {
+                result.complete(response);
+            } else if (retries > 0 && !result.isDone() && hasLostConnection(failure)) {
+                attempt(request, retries - 1, result);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private static boolean hasLostConnection(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof IOException && !(cause instanceof ConnectException || cause instanceof SSLException);
     }
 
     private HttpRequest request(FeedEvent event) {
