@@ -102,7 +102,7 @@ final class Delivery {
             while (!isStopping && !database.isClosed()) {
                 try {
                     stream();
-                } catch (SinkException | RuntimeException e) {
+                } catch (SinkException | RuntimeException | Error e) { // a dead thread would look like a healthy feed
                     if (!isStopping && !database.isClosed()) {
                         report(e);
                         backOff();
@@ -119,7 +119,7 @@ final class Delivery {
     /** Returns only when the feed stops. */
     private void stream() throws SinkException, InterruptedException {
         if (store.hasGap()) {
-            store.sweep();
+            store.closeGap();
         }
         reportDrops(outbox());
         storePosition();
@@ -193,7 +193,7 @@ final class Delivery {
         }
     }
 
-    private void report(Exception failure) {
+    private void report(Throwable failure) {
         boolean isExpected = failure instanceof SinkException || failure instanceof IbidException;
         String message = isExpected ? String.valueOf(failure.getMessage()) : "internal error, see the server's log";
         Problem last = problem;
@@ -234,22 +234,26 @@ final class Delivery {
         }
     }
 
-    /** Any thread. Begins to stop; {@link #awaitStop} must follow. */
-    void stop() {
-        isStopping = true;
-        thread.interrupt();
+    /**
+     * Any thread. Stops the deliveries within a time that does not grow with their number. The second interrupt abandons a last position
+     * that waits for a transaction, or for a log that is unreachable.
+     */
+    static void stop(List<Delivery> deliveries) {
+        deliveries.forEach(delivery -> delivery.isStopping = true);
+        try {
+            interruptAndJoin(deliveries);
+            interruptAndJoin(deliveries);
+        } catch (InterruptedException e) {
+            deliveries.forEach(delivery -> delivery.thread.interrupt());
+            Thread.currentThread().interrupt();
+        }
     }
 
-    /** Waits for a bounded time: the last position may wait for a transaction, or for a log that is unreachable. */
-    void awaitStop() {
-        try {
-            if (!thread.join(STOP_WAIT)) {
-                thread.interrupt();
-                thread.join(STOP_WAIT);
-            }
-        } catch (InterruptedException e) {
-            thread.interrupt();
-            Thread.currentThread().interrupt();
+    private static void interruptAndJoin(List<Delivery> deliveries) throws InterruptedException {
+        deliveries.forEach(delivery -> delivery.thread.interrupt());
+        long deadlineNs = System.nanoTime() + STOP_WAIT.toNanos();
+        for (Delivery delivery : deliveries) {
+            delivery.thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
         }
     }
 }

@@ -99,11 +99,8 @@ public final class Feeds implements AutoCloseable {
                     isClosed ? Collections.emptyMap() : database.feeds().feeds().definitions();
             List<Running> obsolete = new ArrayList<>(byName.values());
             obsolete.removeIf(running -> running.delivery.definition().equals(wanted.get(running.delivery.feed())));
-            obsolete.forEach(running -> running.delivery.stop());
-            for (Running running : obsolete) {
-                running.meters.close();
-                running.delivery.awaitStop();
-            }
+            obsolete.forEach(running -> running.meters.close());
+            Delivery.stop(obsolete.stream().map(Running::delivery).toList());
             wanted.forEach((feed, definition) -> {
                 Running running = byName.get(definition.name());
                 if (running == null || obsolete.contains(running)) {

@@ -39,7 +39,7 @@ public final class Fields {
         if (get(name) instanceof Value.Text(String text)) {
             return text;
         }
-        throw invalid("\"" + name + "\" must be a string");
+        throw mismatch(name, "a string");
     }
 
     public @Nullable String optionalText(String name) {
@@ -68,6 +68,10 @@ public final class Fields {
         if (get(name) instanceof Value.Struct object) {
             return object;
         }
-        throw invalid("\"" + name + "\" must be an object");
+        throw mismatch(name, "an object");
+    }
+
+    private IbidException mismatch(String name, String expected) {
+        return invalid("\"" + name + "\"" + (has(name) ? "" : " is missing, and") + " must be " + expected);
     }
 }

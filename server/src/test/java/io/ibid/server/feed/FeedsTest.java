@@ -348,7 +348,7 @@ class FeedsTest {
                         Map.entry("'name':'f','collection':'system:indexes'," + sink + "}", "not a stored collection"),
                         Map.entry("'name':'f','retentionBytes':1023," + sink + "}", "from 1024"),
                         Map.entry("'name':'f','backfill':'yes'," + sink + "}", "true or false"),
-                        Map.entry("'name':'f'", "must be an object"),
+                        Map.entry("'name':'f'", "is missing, and must be an object"),
                         Map.entry("'name':'f','sink':{'type':'mail'}", "must be webhook"),
                         Map.entry("'name':'f','sink':{'type':'webhook','url':'file:///hidden'}", "must start with"),
                         Map.entry("'name':'f'," + sink + ",'secret':['hidden',' ']}", "not blank"),

@@ -80,6 +80,14 @@ public final class FeedWork {
         return feeds.hasGarbage() || feeds.hasGap(head.image()) ? change(head, new FeedStep.Sweep()) : Change.NOTHING;
     }
 
+    /**
+     * Closes a {@linkplain FeedSet#hasGap gap} that readers see. This is a step even if the head has no gap: a change that is never published,
+     * such as a resume token, may have closed it.
+     */
+    public static Change closeGap(Head head) {
+        return change(head, new FeedStep.Sweep());
+    }
+
     /** Continues a backfill. It leaves half of the retention to live changes, so it adds nothing while enough events are pending. */
     public static Change backfill(Head head, int feed) {
         Image image = head.image();

@@ -48,7 +48,7 @@ public final class FeedStore {
         return read(Image::feeds);
     }
 
-    /** See {@link FeedSet#hasGap}; {@link #sweep} closes the gap. */
+    /** See {@link FeedSet#hasGap}; {@link #closeGap} closes the gap. */
     public boolean hasGap() {
         return read(image -> image.feeds().hasGap(image));
     }
@@ -97,9 +97,9 @@ public final class FeedStore {
         write(head -> FeedWork.backfill(head, feed));
     }
 
-    /** See {@link FeedWork#sweep}. */
-    public void sweep() throws InterruptedException {
-        write(FeedWork::sweep);
+    /** See {@link FeedWork#closeGap}. */
+    public void closeGap() throws InterruptedException {
+        write(FeedWork::closeGap);
     }
 
     private void write(Decision decision) throws InterruptedException {
