@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -25,6 +26,7 @@ import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.Value;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +137,24 @@ class FeedTest {
         }
         assertThat(pending(store).getFirst())
                 .isEqualTo(requery(301 - pending(store).size()));
+    }
+
+    @Test
+    void a_large_document_is_not_copied_for_each_feed() {
+        int documentBytes = 50_000;
+        for (int feed = 1; feed <= FEEDS.value(); feed++) {
+            store.write(FeedWork.create(store.store.head(), feed, definition(null, LARGE), false));
+        }
+        store.upsert("{\"_id\":\"a\",\"text\":\"" + "x".repeat(documentBytes) + "\"}");
+        store.update("a", set("n", "1")); // loads the classes
+
+        ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = thread.getCurrentThreadAllocatedBytes();
+        store.update("a", set("n", "2"));
+        long allocated = thread.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(entries(FeedKeys.prefix(FeedKeys.EVENT))).hasSize(3 * FEEDS.intValue());
+        assertThat(allocated).isLessThan(FEEDS.value() * 2 * documentBytes);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.change.DocumentEvents.Stored;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.FeedSet;
@@ -65,29 +66,20 @@ final class FeedWriter {
         if (definitions.isEmpty()) {
             return;
         }
-        String oldValue = null;
-        String newValue = null;
+        DocumentEvents events = new DocumentEvents(old, now, commit, timeMs);
         for (Map.Entry<Integer, FeedDefinition> entry : definitions.entrySet()) {
             int feed = entry.getKey();
             FeedDefinition.Source source = entry.getValue().source();
             if (!source.covers(key.collection()) || overflowed.contains(feed)) {
                 continue;
             }
-            String from = null;
-            String to = null;
-            if (old != null && source.selects(old)) {
-                oldValue = oldValue == null ? FeedEvent.valueOf(old) : oldValue;
-                from = oldValue;
-                if (awaitsBackfill(feed, collection, old)) {
-                    record(feed, entry.getValue(), FeedEvent.existing(old, timeMs));
-                }
+            boolean wasSelected = old != null && source.selects(old);
+            if (wasSelected && awaitsBackfill(feed, collection, Objects.requireNonNull(old))) {
+                record(feed, entry.getValue(), events.get(DocumentEvents.Kind.EXISTING));
             }
-            if (source.selects(now)) {
-                newValue = newValue == null ? FeedEvent.valueOf(now) : newValue;
-                to = newValue;
-            }
-            if (!Objects.equals(from, to) && !overflowed.contains(feed)) {
-                record(feed, entry.getValue(), FeedEvent.changed(commit, key, from, to, timeMs));
+            DocumentEvents.Kind kind = events.kind(wasSelected, source.selects(now));
+            if (kind != null && !overflowed.contains(feed)) {
+                record(feed, entry.getValue(), events.get(kind));
             }
         }
     }
@@ -99,9 +91,9 @@ final class FeedWriter {
                 && Arrays.compareUnsigned(Keys.document(collection, record.id()), backfill.from()) >= 0;
     }
 
-    private void record(int feed, FeedDefinition definition, FeedEvent event) {
-        if (outbox(feed).hasRoomFor(event, definition.retentionBytes())) {
-            append(feed, event);
+    private void record(int feed, FeedDefinition definition, Stored stored) {
+        if (outbox(feed).hasRoomFor(stored.event(), definition.retentionBytes())) {
+            append(feed, stored);
         } else {
             overflowed.add(feed);
             requireRequery(feed, commit);
@@ -110,12 +102,13 @@ final class FeedWriter {
 
     private void requireRequery(int feed, long upToCommit) {
         outboxes.put(feed, outbox(feed).cleared());
-        append(feed, FeedEvent.requeryRequired(upToCommit, timeMs));
+        append(feed, new Stored(FeedEvent.requeryRequired(upToCommit, timeMs)));
     }
 
-    private void append(int feed, FeedEvent event) {
+    private void append(int feed, Stored stored) {
+        FeedEvent event = stored.event();
         Outbox outbox = outbox(feed);
-        batch.put(FeedKeys.event(feed, outbox.next().sequence()), event.encode());
+        batch.put(FeedKeys.event(feed, outbox.next().sequence()), stored.bytes());
         outboxes.put(feed, outbox.appended(event));
         sweep(feed, Math.ceilDiv(event.sizeBytes(), FeedEvent.OVERHEAD_BYTES));
     }
@@ -153,7 +146,7 @@ final class FeedWriter {
             case FeedStep.Acknowledge(int feed, Outbox.Position position) ->
                 outboxes.put(feed, outbox(feed).acknowledged(position));
             case FeedStep.Backfill backfill -> {
-                backfill.events().forEach(event -> append(backfill.feed(), event));
+                backfill.events().forEach(event -> append(backfill.feed(), new Stored(event)));
                 outboxes.put(backfill.feed(), outbox(backfill.feed()).withBackfill(backfill.rest()));
             }
             case FeedStep.Sweep sweep -> {}

@@ -1,0 +1,82 @@
+package io.ibid.core.store.change;
+
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.record.Record;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events that one write of a document can cause. Each is built once and shared by the feeds that report it, so the memory that a large
+ * document needs does not grow with their number. Holder of the write lock.
+ */
+final class DocumentEvents {
+
+    enum Kind {
+        /** The old value, for a backfill that has not reached it. */
+        EXISTING,
+        UPSERT,
+        UPDATE,
+        REMOVE
+    }
+
+    /** An event with its stored form. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Stored(FeedEvent event, byte[] bytes) {
+        Stored(FeedEvent event) {
+            this(event, event.encode());
+        }
+    }
+
+    private final @Nullable Record old;
+    private final Record now;
+    private final long commit;
+    private final long timeMs;
+    private final Map<Kind, Stored> built = new EnumMap<>(Kind.class);
+    private @Nullable String oldValue;
+    private @Nullable String newValue;
+
+    DocumentEvents(@Nullable Record old, Record now, long commit, long timeMs) {
+        this.old = old;
+        this.now = now;
+        this.commit = commit;
+        this.timeMs = timeMs;
+    }
+
+    /** The kind of event for a feed that selects the document before the write, after it, or both; null if the feed sees no change. */
+    @Nullable
+    Kind kind(boolean wasSelected, boolean isSelected) {
+        if (wasSelected && isSelected) {
+            return oldValue().equals(newValue()) ? null : Kind.UPDATE;
+        }
+        return wasSelected ? Kind.REMOVE : isSelected ? Kind.UPSERT : null;
+    }
+
+    Stored get(Kind kind) {
+        return built.computeIfAbsent(kind, missing -> new Stored(build(missing)));
+    }
+
+    private FeedEvent build(Kind kind) {
+        return switch (kind) {
+            case EXISTING -> FeedEvent.existing(Objects.requireNonNull(old), timeMs);
+            case UPSERT -> FeedEvent.changed(commit, now.key(), null, newValue(), timeMs);
+            case UPDATE -> FeedEvent.changed(commit, now.key(), oldValue(), newValue(), timeMs);
+            case REMOVE -> FeedEvent.changed(commit, now.key(), oldValue(), null, timeMs);
+        };
+    }
+
+    private String oldValue() {
+        if (oldValue == null) {
+            oldValue = FeedEvent.valueOf(Objects.requireNonNull(old));
+        }
+        return oldValue;
+    }
+
+    private String newValue() {
+        if (newValue == null) {
+            newValue = FeedEvent.valueOf(now);
+        }
+        return newValue;
+    }
+}
