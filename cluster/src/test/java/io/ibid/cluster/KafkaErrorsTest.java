@@ -13,8 +13,8 @@ class KafkaErrorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"Module required password=my hunter2;", "Module hunter2;"})
     void a_malformed_login_is_named_but_not_quoted(String login) {
-        KafkaSettings settings =
-                KafkaSettings.of("127.0.0.1:1", Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.jaas.config", login));
+        KafkaSettings settings = KafkaSettings.of(
+                "127.0.0.1:1", Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.jaas.config", login));
 
         assertThatThrownBy(() -> KafkaErrors.create(() -> Admin.create(settings.admin("test"))))
                 .hasMessageContaining("sasl.jaas.config is malformed")

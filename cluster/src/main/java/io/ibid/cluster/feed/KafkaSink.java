@@ -192,7 +192,8 @@ final class KafkaSink implements Sink {
     }
 
     private SinkException failure(String operation, Exception cause) {
-        return new SinkException("cannot " + operation + " the topic " + topic + " at " + settings + ": " + KafkaErrors.reason(cause));
+        return new SinkException(
+                "cannot " + operation + " the topic " + topic + " at " + settings + ": " + KafkaErrors.reason(cause));
     }
 
     @Override

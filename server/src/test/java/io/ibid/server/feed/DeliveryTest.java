@@ -84,9 +84,12 @@ class DeliveryTest {
     }
 
     private static void define(OpenDatabase database, String name) throws InterruptedException {
-        Value.Struct sink = Value.Struct.builder().put("type", Value.of("scripted")).build();
+        Value.Struct sink =
+                Value.Struct.builder().put("type", Value.of("scripted")).build();
         database.feeds()
-                .create(new FeedDefinition(name, new FeedDefinition.Source("cars", null, false), 1 << 20, 0, sink), false);
+                .create(
+                        new FeedDefinition(name, new FeedDefinition.Source("cars", null, false), 1 << 20, 0, sink),
+                        false);
     }
 
     private static void insert(OpenDatabase database) {
