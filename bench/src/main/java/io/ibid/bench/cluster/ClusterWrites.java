@@ -27,8 +27,8 @@ final class ClusterWrites {
     private static final double GOAL = 0.5;
     private static final Duration TURN = Duration.ofSeconds(1);
 
-    /** {@link Rounds} waits only for the compilers of this JVM. */
-    private static final int WARM_UP_TURNS = 15;
+    /** {@link Rounds} waits only for the compilers of this JVM. Those of four servers need minutes on two cores. */
+    private static final int WARM_UP_TURNS = 50;
 
     private static final String UNIT = "requests/s";
     private static final int PRODUCER = 1;
@@ -49,7 +49,7 @@ final class ClusterWrites {
             Load alone = inserts(single, body);
             List<Rounds.Side> sides = List.of(atLeader, bare, alone, forwarded);
             for (int turn = 0; settings.warms() && turn < WARM_UP_TURNS; turn++) {
-                for (Rounds.Side side : sides) {
+                for (Load side : List.of(atLeader, alone, forwarded)) {
                     side.measure(turn);
                 }
             }
