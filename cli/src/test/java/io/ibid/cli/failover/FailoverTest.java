@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FailoverTest {
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
-    private static final int CATALOG_DOCUMENTS = 500;
+    private static final int CATALOG_DOCUMENTS = 1_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;

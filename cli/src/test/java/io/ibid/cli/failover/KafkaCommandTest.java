@@ -7,12 +7,14 @@ import io.ibid.cli.Launched;
 import io.ibid.cli.processes.Child;
 import io.ibid.cluster.KafkaSettings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -45,9 +47,12 @@ class KafkaCommandTest {
         }
         assertThat(Child.run(folder, "kafka", "--data", data()).err()).contains("run already");
 
-        ProcessHandle broker = broker();
-        first.destroyForcibly();
-        broker.onExit().get(2, TimeUnit.MINUTES);
+        int port = Integer.parseInt(brokers.substring(brokers.indexOf(':') + 1));
+        try (Socket toBroker = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            toBroker.setSoTimeout(120_000);
+            first.destroyForcibly().waitFor();
+            awaitEnd(toBroker);
+        }
 
         Process second = start();
         assertThat(second.inputReader().readLine()).as(this::log).isEqualTo(ready);
@@ -63,7 +68,7 @@ class KafkaCommandTest {
         assertThat(consumer.out()).as(consumer.err()).isEqualToIgnoringNewLines("kept");
         assertThat(consumer.err()).doesNotContain("SLF4J");
 
-        broker = broker();
+        ProcessHandle broker = broker();
         second.destroy();
         assertThat(second.waitFor()).as(this::log).isZero();
         assertThat(broker.isAlive()).isFalse();
@@ -71,6 +76,15 @@ class KafkaCommandTest {
         Child.Ended resized = Child.run(folder, "kafka", "--data", data(), "--brokers=3");
         assertThat(resized.code()).isEqualTo(1);
         assertThat(resized.err()).contains("was created with --brokers 1");
+    }
+
+    /** An orphan may stay in the process table, so its socket tells when it has ended. A timeout is no SocketException. */
+    private static void awaitEnd(Socket socket) throws IOException {
+        try {
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        } catch (SocketException reset) {
+            assertThat(reset).hasMessageContaining("reset");
+        }
     }
 
     private Process start() throws IOException {

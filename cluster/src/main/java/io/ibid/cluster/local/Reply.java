@@ -15,7 +15,7 @@ public record Reply(Outcome outcome, int status, String body) {
     public enum Outcome {
         /** It is durable. */
         ACKNOWLEDGED,
-        /** It never takes effect: the connection was refused, or the status was 503 with {@code Retry-After}. */
+        /** It never takes effect: the connection was refused, the status was 503 with {@code Retry-After}, or a pause used up its time (408). */
         REFUSED,
         /** It takes effect once or never. */
         UNKNOWN,
@@ -27,7 +27,7 @@ public record Reply(Outcome outcome, int status, String body) {
         if (status / 100 == 2) {
             return new Reply(Outcome.ACKNOWLEDGED, status, body);
         }
-        if (status == 503 && hasRetryAfter) {
+        if ((status == 503 && hasRetryAfter) || status == 408) {
             return new Reply(Outcome.REFUSED, status, body);
         }
         boolean isUnknown = status == 504 && body.contains("cluster/outcome-unknown");
