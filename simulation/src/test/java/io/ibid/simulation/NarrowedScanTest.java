@@ -13,9 +13,11 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +63,11 @@ class NarrowedScanTest {
 
     /** How many documents the server has read and found unselected. */
     private Value withheld() {
-        return ((Value.Struct) Lab.row(server, "sync_peers", device.peerKey().toString())
+        return withheldFrom(device);
+    }
+
+    private Value withheldFrom(SimulatedPeer receiver) {
+        return ((Value.Struct) Lab.row(server, "sync_peers", receiver.peerKey().toString())
                         .get("withheld"))
                 .get("subscription");
     }
@@ -111,6 +117,42 @@ class NarrowedScanTest {
                     .isEqualTo(expected);
             assertThat(withheld()).isNotEqualTo(Value.of(0));
         }
+    }
+
+    @Test
+    void all_backfills_share_room_for_eight_full_lists_and_return_it() {
+        try (Tuning.Scope scope = narrowed().with(SHORTLIST_DOCUMENTS, 20).install()) {
+            lab = Lab.slow(10_000);
+            startServer();
+            SplittableRandom random = new SplittableRandom(1);
+            for (int n = 9; n < ORDERS; n += SHOPS) {
+                String id = "o" + n;
+                byte[] noise = new byte[4_000];
+                random.nextBytes(noise);
+                lab.write(server, t -> Lab.set(t, "orders", id, "photo", HexFormat.of().formatHex(noise)));
+            }
+
+            List<SimulatedPeer> interrupted = startDevices(8);
+            lab.run(1_000);
+            assertThat(interrupted).noneMatch(peer -> Lab.knows(peer, "orders", "o9"));
+            interrupted.forEach(peer -> Lab.process(peer).database().sync().stop());
+            lab.run(15_000);
+
+            for (int round = 0; round < 2; round++) {
+                List<SimulatedPeer> devices = startDevices(9);
+                lab.run(30_000);
+                assertThat(devices).allMatch(peer -> Lab.knows(peer, "orders", "o117"));
+                assertThat(devices.stream().map(this::withheldFrom))
+                        .filteredOn(Value.of(0)::equals)
+                        .hasSize(8);
+            }
+        }
+    }
+
+    private List<SimulatedPeer> startDevices(int count) {
+        List<SimulatedPeer> devices = Stream.generate(() -> lab.peer(false)).limit(count).toList();
+        devices.forEach(peer -> lab.start(peer, List.of(server), OF_SHOP));
+        return devices;
     }
 
     @Test

@@ -46,10 +46,14 @@ final class IndexedBackfill {
 
     private record Ready(Shortlist shortlist) implements Phase {}
 
+    private record Closed() implements Phase {}
+
     private final SendContext context;
     private final HeldInquiry.Candidates candidates;
     private final SortedMap<String, List<SubscriptionQuery>> queries;
-    private Phase phase = new Asking();
+
+    /** The listing reads it off the loop. */
+    private volatile Phase phase = new Asking();
 
     private IndexedBackfill(
             SendContext context,
@@ -94,6 +98,14 @@ final class IndexedBackfill {
         return !(phase instanceof Ready);
     }
 
+    /** Returns the shortlist's memory to the quota, or cancels a listing that has not begun. */
+    void close() {
+        if (phase instanceof Ready(Shortlist shortlist)) {
+            context.host().shortlists().release(shortlist.entries().size());
+        }
+        phase = new Closed();
+    }
+
     private static Shortlist nothingListed() {
         return new Shortlist(new TreeSet<>(), 0, List.of());
     }
@@ -102,13 +114,23 @@ final class IndexedBackfill {
     private void startListing(Published snapshot) {
         phase = new Listing();
         AtomicReference<Shortlist> result = new AtomicReference<>(nothingListed());
-        context.host().env().offload().run(() -> result.set(list(snapshot)), failure -> {
+        Runnable listing = () -> {
+            if (phase instanceof Listing) {
+                result.set(list(snapshot));
+            }
+        };
+        context.host().env().offload().run(listing, failure -> {
             snapshot.close();
-            context.session().event(() -> {
-                phase = new Ready(Objects.requireNonNull(result.get()));
-                context.wake().run();
-            });
+            context.session().event(() -> onListed(Objects.requireNonNull(result.get())));
         });
+    }
+
+    private void onListed(Shortlist shortlist) {
+        if (phase instanceof Listing) {
+            boolean fits = context.host().shortlists().tryReserve(shortlist.entries().size());
+            phase = new Ready(fits ? shortlist : nothingListed());
+            context.wake().run();
+        }
     }
 
     /** Runs off the loop. */

@@ -100,7 +100,7 @@ final class SendLane {
         if (since < commit) {
             seek(since, null);
         }
-        indexed = null; // the subscriptions may have changed
+        dropShortlist(); // the subscriptions may have changed
         isAtStart = commit == 0;
         stream.discardCheckpoints();
     }
@@ -137,13 +137,21 @@ final class SendLane {
         subscriptions.onCut(head);
         candidates.onCut();
         seek(head, null);
-        indexed = null;
+        dropShortlist();
         isAtStart = false;
         oldestTombstoneHour = 0;
         if (queuedDocuments() == 0) {
             queue = null;
         } else {
             queue().onCut();
+        }
+    }
+
+    /** Must be called before the lane is discarded. */
+    void dropShortlist() {
+        if (indexed != null) {
+            indexed.close();
+            indexed = null;
         }
     }
 
@@ -290,7 +298,7 @@ final class SendLane {
             if (commit <= shortlist.commit()) {
                 return scanIndex(snapshot, shortlist);
             }
-            indexed = null;
+            dropShortlist();
         }
         RecentChanges recent = context.host().recentChanges();
         return document == null && recent.covers(commit, snapshot.commitId())

@@ -100,10 +100,15 @@ final class SendLanes {
     void onCut(long commit, @Nullable SendLane completed) {
         if (completed != null) {
             completed.stream().onCut();
+            completed.dropShortlist();
             live.subscriptions().absorb(completed.subscriptions());
             all = all.stream().filter(lane -> lane != completed).toList();
         }
         live.onCut(commit);
+    }
+
+    void close() {
+        all.forEach(SendLane::dropShortlist);
     }
 
     // ---- the remote peer's messages

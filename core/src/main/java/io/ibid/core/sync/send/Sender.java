@@ -118,6 +118,7 @@ public final class Sender {
         if (phase != Phase.CLOSED && phase != Phase.CLOSED_BEFORE_RESUME) {
             transitionTo(isResumed() ? Phase.CLOSED : Phase.CLOSED_BEFORE_RESUME);
             pump.close();
+            lanes.close();
         }
     }
 

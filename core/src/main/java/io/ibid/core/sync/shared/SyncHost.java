@@ -42,6 +42,7 @@ public record SyncHost(
         Deliveries deliveries,
         RecentChanges recentChanges,
         QueryCache queryCache,
+        ShortlistQuota shortlists,
         Runnable onStatusChanged) {
 
     /** Opens a snapshot of the newest durable state, which the caller closes. */
