@@ -59,16 +59,24 @@ choose_java_options() {
 }
 
 # Sets class_cache to the file in the folder $1 that this Java starts from: its ahead-of-time cache, or before Java 25 a class data
-# sharing archive. The JVM itself ignores a file that another build of it wrote, or that is older than a jar.
+# sharing archive. Java 25.0.3 and older would run the cached classes of a jar that has changed since (JDK-8377932). So the name has a
+# checksum of the names and sizes of the jars in the folder $2, and of Java's release.
 name_class_cache() {
-  if [ "$java_major" -ge 25 ]; then class_cache=$1/classes-$java_major.aot; else class_cache=$1/classes-$java_major.jsa; fi
+  class_cache=$({ cat "$java_home/release" && cd "$2" && wc -c ./*.jar | LC_ALL=C sort; } 2>/dev/null | cksum)
+  class_cache=$1/classes-${class_cache%%[!0-9]*}-$java_major
+  if [ "$java_major" -ge 25 ]; then class_cache=$class_cache.aot; else class_cache=$class_cache.jsa; fi
 }
 
-# Sets class_cache_option to the JVM option for the cache in the folder $1, or to nothing if there is no cache to use.
+# Sets class_cache_option to the JVM option for the cache in the folder $1 of the jars in $2, or to nothing if there is no cache to use.
+# Pass -XX:+VerifySharedSpaces with it, or a damaged cache crashes the JVM.
 choose_class_cache() {
-  name_class_cache "$1"
+  name_class_cache "$1" "$2"
   class_cache_option=
   [ -f "$class_cache" ] || return 0
+  for cached_jar in "$2"/*.jar; do
+    # shellcheck disable=SC3013 # dash, BusyBox and the BSD shells have -nt
+    if [ "$cached_jar" -nt "$class_cache" ]; then return 0; fi
+  done
   # With these options the JVM would refuse to start, or would drop the JDK's own archive together with the cache.
   case "${IBID_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-Xshare* | *Shared* | *ArchiveClasses* | *AOT* | *agent* | *--* | *ZGC* | *Compressed* | *Compact*) return 0 ;;
@@ -79,16 +87,18 @@ choose_class_cache() {
   esac
 }
 
-# Writes the cache for the class path $2 into the folder $1, from a run of the shell on a scratch database. Returns 1 if Java cannot.
+# Writes the cache for the class path $3 with the jars in $2 into the folder $1, from a run of the shell on a scratch database.
+# Returns 1 if Java cannot.
 write_class_cache() {
-  name_class_cache "$1"
+  name_class_cache "$1" "$2"
+  rm -f "$1"/classes-*-"${class_cache##*-}"
   choose_java_options shell </dev/null >/dev/null 2>&1
   training=$1/training-$$
   mkdir "$training" || return 1
   # Machine code stays out of the cache, because it may not run on another processor.
   case $class_cache in
-    *.aot) set -- "$2" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=classes ;;
-    *) set -- "$2" -XX:ArchiveClassesAtExit=classes ;;
+    *.aot) set -- "$3" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=classes ;;
+    *) set -- "$3" -XX:ArchiveClassesAtExit=classes ;;
   esac
   (
     cd "$training" || exit 1

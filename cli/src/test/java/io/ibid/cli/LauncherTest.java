@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,20 +141,60 @@ class LauncherTest {
     void commands_start_from_the_class_cache_that_their_java_can_write() throws Exception {
         Path launcher = fakeCheckout();
         for (int version : List.of(21, 25)) {
-            Path jdk = fakeJdk(version);
-            writeScript(jdk.resolve("bin/java"), """
-                case "$*" in *AOTCacheOutput=classes* | *ArchiveClassesAtExit=classes*) touch classes ;; esac
-                echo "$*"
-                """);
+            Path jdk = fakeCachingJdk(version);
             Files.deleteIfExists(launcher.resolveSibling(".ibid/current"));
 
             assertThat(run(withFakeMaven(jdk, Map.of()), launcher, "status").out())
+                    .contains(" -XX:+VerifySharedSpaces -XX:")
                     .containsPattern(version == 21 ? "-XX:SharedArchiveFile=.*-21.jsa" : "-XX:AOTCache=.*-25.aot");
             assertThat(run(withFakeMaven(jdk, Map.of("IBID_JAVA_OPTIONS", "-Xshare:off")), launcher, "status")
                             .out())
                     .contains("-Xshare:off")
                     .doesNotContain("classes-");
         }
+    }
+
+    @Test
+    void an_archive_ignores_the_class_cache_of_other_jars_or_another_java() throws Exception {
+        Path root = folder.resolve("an archive");
+        for (String file : List.of("bin/ibid", "libexec/java.sh", "libexec/cache-classes.sh")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(launcher().resolveSibling("distribution/src/archive/" + file), root.resolve(file));
+        }
+        Path jar = Files.createDirectory(root.resolve("lib")).resolve("ibid.jar");
+        Path jdk = fakeCachingJdk(25);
+        Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
+        FileTime packed = FileTime.fromMillis(0);
+        Files.setLastModifiedTime(Files.writeString(jar, "first"), packed);
+        List<Callable<Path>> changes = List.of(
+                () -> Files.setLastModifiedTime(Files.writeString(jar, "the second"), packed),
+                () -> Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n"),
+                () -> Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(3_600))));
+
+        for (Callable<Path> change : changes) {
+            run(environment, root.resolve("libexec/cache-classes.sh"));
+            assertThat(run(environment, root.resolve("bin/ibid")).out())
+                    .contains(" -XX:+VerifySharedSpaces -XX:AOTCache=");
+
+            change.call();
+
+            assertThat(run(environment, root.resolve("bin/ibid")).out())
+                    .contains("io.ibid.cli.Main")
+                    .doesNotContain("AOTCache");
+        }
+        assertThat(root.resolve("libexec").toFile().list())
+                .filteredOn(name -> name.endsWith(".aot"))
+                .hasSize(1);
+    }
+
+    /** A JDK whose java prints its arguments, and writes an empty class cache on request. */
+    private Path fakeCachingJdk(int version) throws IOException {
+        Path jdk = fakeJdk(version);
+        writeScript(jdk.resolve("bin/java"), """
+            case "$*" in *AOTCacheOutput=classes* | *ArchiveClassesAtExit=classes*) touch classes ;; esac
+            echo "$*"
+            """);
+        return jdk;
     }
 
     /** Copies the launcher's files into a folder without sources, and returns the launcher. */

@@ -129,7 +129,9 @@ class NarrowedScanTest {
                 String id = "o" + n;
                 byte[] noise = new byte[4_000];
                 random.nextBytes(noise);
-                lab.write(server, t -> Lab.set(t, "orders", id, "photo", HexFormat.of().formatHex(noise)));
+                lab.write(
+                        server,
+                        t -> Lab.set(t, "orders", id, "photo", HexFormat.of().formatHex(noise)));
             }
 
             List<SimulatedPeer> interrupted = startDevices(8);
@@ -150,7 +152,8 @@ class NarrowedScanTest {
     }
 
     private List<SimulatedPeer> startDevices(int count) {
-        List<SimulatedPeer> devices = Stream.generate(() -> lab.peer(false)).limit(count).toList();
+        List<SimulatedPeer> devices =
+                Stream.generate(() -> lab.peer(false)).limit(count).toList();
         devices.forEach(peer -> lab.start(peer, List.of(server), OF_SHOP));
         return devices;
     }

@@ -20,8 +20,14 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
     private static final Pattern READY = Pattern.compile("ready http=(\\S+) peer=(\\S+) database=\\S+");
 
     /** How this JVM was told to find its classes, and what to be silent about. */
-    private static final List<String> INHERITED =
-            List.of("--", "-Xlog", "-Xshare", "-XX:SharedArchiveFile", "-XX:AOTCache", "-XX:+UseCompactObjectHeaders");
+    private static final List<String> INHERITED = List.of(
+            "--",
+            "-Xlog",
+            "-Xshare",
+            "-XX:SharedArchiveFile",
+            "-XX:AOTCache",
+            "-XX:+VerifySharedSpaces",
+            "-XX:+UseCompactObjectHeaders");
 
     /**
      * Starts a process and waits until it serves.

@@ -36,8 +36,8 @@ import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.shared.InitialSync;
 import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.shared.QueryCache;
-import io.ibid.core.sync.shared.ShortlistQuota;
 import io.ibid.core.sync.shared.RecentChanges;
+import io.ibid.core.sync.shared.ShortlistQuota;
 import io.ibid.core.sync.shared.StoreIdRenewal;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.sync.shared.SyncHost;
@@ -112,7 +112,7 @@ public final class SyncEngine {
                     deliveries,
                     new RecentChanges(),
                     new QueryCache(),
-new ShortlistQuota(),
+                    new ShortlistQuota(),
                     this::onStatusChanged);
         }
         this.sessions = new SessionRegistry(host, receivers);

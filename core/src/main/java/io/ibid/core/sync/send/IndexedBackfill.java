@@ -127,7 +127,8 @@ final class IndexedBackfill {
 
     private void onListed(Shortlist shortlist) {
         if (phase instanceof Listing) {
-            boolean fits = context.host().shortlists().tryReserve(shortlist.entries().size());
+            boolean fits =
+                    context.host().shortlists().tryReserve(shortlist.entries().size());
             phase = new Ready(fits ? shortlist : nothingListed());
             context.wake().run();
         }
