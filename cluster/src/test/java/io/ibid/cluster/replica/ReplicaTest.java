@@ -1,5 +1,8 @@
 package io.ibid.cluster.replica;
 
+import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import static io.ibid.cluster.replica.ReplicaStatus.State.CLAIMING;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FAILED;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FOLLOWING;
@@ -129,6 +132,30 @@ class ReplicaTest {
                         e instanceof IbidException known ? known.code().text() : e.toString());
                 return;
             }
+        }
+    }
+
+    @Test
+    void an_attachment_that_a_deposed_leader_has_sent_fails_like_any_other_write() {
+        MemoryLog.Client paused = log.client();
+        try (Tuning.Scope scope = patient.install();
+                TestReplica a = new TestReplica(data, "a", paused);
+                TestReplica b = open("b")) {
+            OpenDatabase stale = a.lead();
+            insert(stale, "kept");
+            paused.reads = false;
+            b.lead();
+
+            InputStream content = new ByteArrayInputStream("refused".getBytes(StandardCharsets.US_ASCII));
+            CompletableFuture<Void> upload = CompletableFuture.runAsync(
+                    () -> stale.attachments().add(content).close(), Thread.ofPlatform()::start);
+            a.await(() -> paused.sent.stream().anyMatch(record -> record.contains("refused")));
+            paused.reads = true;
+            assertThatThrownBy(upload::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            IbidException.class,
+                            failure -> assertThat(failure.code().text()).isIn("cluster/outcome-unknown", "store/closed"));
         }
     }
 

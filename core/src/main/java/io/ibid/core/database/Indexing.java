@@ -129,7 +129,7 @@ public final class Indexing {
                     LOG.warn("Building indexes stopped: {}", failure.getMessage());
                 }
                 pause();
-                endAll(failure);
+                endAll(afterDefinition(failure));
             } else if (change[0] instanceof Change.Indexing(long hlc, IndexStep step)) {
                 if (step instanceof IndexStep.Build build && build.state() instanceof Index.Ready) {
                     ended(build.number(), null);
@@ -139,6 +139,16 @@ public final class Indexing {
                 pause();
             }
         });
+    }
+
+    /** {@code cluster/unavailable} promises that a write had no effect, but the next leader goes on with the build. */
+    private static Throwable afterDefinition(Throwable failure) {
+        return failure instanceof IbidException e && e.code() == ErrorCode.CLUSTER_UNAVAILABLE
+                ? new IbidException(
+                        ErrorCode.CLUSTER_OUTCOME_UNKNOWN,
+                        "The index was created, but it is unknown whether its build has finished: " + e.getMessage(),
+                        e)
+                : failure;
     }
 
     private void pause() {

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AttachmentStore {
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final Set<ErrorCode> INTERRUPTIONS =
+            Set.of(ErrorCode.STORE_CLOSED, ErrorCode.CLUSTER_UNAVAILABLE, ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
 
     private final Database database;
     private final Loop loop;
@@ -77,6 +79,13 @@ public final class AttachmentStore {
         return new IbidException(ErrorCode.STORE_ATTACHMENT_FILE_NOT_FOUND, "The file " + file + " " + what, cause);
     }
 
+    /** The end of a database or of its leader's term keeps its code, which tells a client whether to try again. */
+    private static IbidException writeFailed(Throwable cause) {
+        return cause instanceof IbidException e && INTERRUPTIONS.contains(e.code())
+                ? new IbidException(e.code(), "Cannot store the attachment: " + e.getMessage(), e)
+                : failed("Cannot store the attachment", cause);
+    }
+
     private static IbidException failed(String what, Throwable cause) {
         return new IbidException(ErrorCode.STORE_FAILED_TO_CREATE_ATTACHMENT, what + ": " + cause.getMessage(), cause);
     }
@@ -103,7 +112,7 @@ public final class AttachmentStore {
             Attachments.Added added = await(done -> database.attachments().add(upload, done::complete));
             return switch (added) {
                 case Attachments.Added.Kept(Content content) -> held(content);
-                case Attachments.Added.Failed(Throwable cause) -> throw failed("Cannot store the attachment", cause);
+                case Attachments.Added.Failed(Throwable cause) -> throw writeFailed(cause);
             };
         } catch (IOException e) {
             throw failed("Cannot read the content of the attachment", e);
@@ -134,7 +143,7 @@ public final class AttachmentStore {
             Optional<Throwable> failure = await(done -> database.attachments()
                     .recordUpload(id, uploader, cause -> done.complete(Optional.ofNullable(cause))));
             if (failure.isPresent()) {
-                throw failed("Cannot store the attachment", failure.get());
+                throw writeFailed(failure.get());
             }
         } finally {
             calls.exit();
