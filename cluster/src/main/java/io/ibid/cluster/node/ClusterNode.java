@@ -170,7 +170,16 @@ public final class ClusterNode implements Cluster, AutoCloseable {
 
     @Override
     public boolean create(String databaseId) {
-        return catalog.create(databaseId);
+        Participation joined = joined();
+        if (!catalog.create(databaseId)) {
+            return false;
+        }
+        // A server that does not know the database would take its host name for one of the main database.
+        Create created = catalog.state().database(databaseId);
+        if (created != null) {
+            joined.status.awaitKnown(joined.membership.servers(), created.topic());
+        }
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ibid.cluster.node;
 
+import java.util.function.Predicate;
 import io.ibid.cluster.node.ClusterReport.Response;
 import io.ibid.cluster.placement.ServerInfo;
 import io.ibid.core.error.IbidException;
@@ -18,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class StatusRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration GONE_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration GONE_POLL = Duration.ofMillis(50);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration AWAIT_POLL = Duration.ofMillis(50);
 
     private final Member self;
     private final LocalReplicas replicas;
@@ -42,14 +43,23 @@ final class StatusRequests {
         return requests.stream().map(CompletableFuture::join).toList();
     }
 
+    /** Waits a limited time until every server that responds knows the database of this topic. */
+    void awaitKnown(List<ServerInfo> servers, String topic) {
+        awaitAll(servers, replicas -> replicas.indexOf(topic) >= 0);
+    }
+
     /** Waits a limited time until no server that responds has a replica of this topic. */
     void awaitGone(List<ServerInfo> servers, String topic) {
-        long deadlineNs = System.nanoTime() + GONE_TIMEOUT.toNanos();
+        awaitAll(servers, replicas -> replicas.indexOf(topic) < 0);
+    }
+
+    private void awaitAll(List<ServerInfo> servers, Predicate<Value.Struct> condition) {
+        long deadlineNs = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         while (ask(servers, false).stream()
-                        .anyMatch(response -> response.replicas().indexOf(topic) >= 0)
+                        .anyMatch(response -> response.error() == null && !condition.test(response.replicas()))
                 && System.nanoTime() - deadlineNs < 0
                 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(GONE_POLL.toNanos());
+            LockSupport.parkNanos(AWAIT_POLL.toNanos());
         }
     }
 

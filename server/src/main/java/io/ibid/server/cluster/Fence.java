@@ -13,6 +13,9 @@ import io.ibid.server.routing.ResponseGuard;
  * the end of a term from being reported as something else. Confined to the connection's thread.
  */
 final class Fence implements ResponseGuard {
+    /** A {@code CREATE INDEX} that times out has committed its definition. */
+    private static final int TIMEOUT = 408;
+
     private final Exchange exchange;
     private final RouteKind kind;
     private final Term term;
@@ -64,21 +67,31 @@ final class Fence implements ResponseGuard {
                                 "the request was interrupted on the leader of the database " + database.id())
                         .refusal();
             }
-            if (isCausedByRelease || database.isReleased()) {
+            if (database.isReleased()) {
                 throw Failure.unavailable("the leader of the database " + database.id() + " has changed")
                         .refusal();
             }
+            if (isMultiStep()) {
+                awaitBarrier(term.barrier().mark(), true);
+            }
         } else if (status < 500 && kind == RouteKind.STATEMENT) {
             // An error, such as a duplicate id, may rest on writes of other requests that the log has yet to confirm.
-            awaitBarrier(status < 400 ? mark : term.barrier().mark(), status < 400);
+            awaitBarrier(status < 400 ? mark : term.barrier().mark(), status < 400 || status == TIMEOUT);
         }
     }
 
     /** A database that closes fails even the commits that are in the log, and an import may fail between two commits. */
     private boolean mayHaveWritten() {
-        return kind == RouteKind.IMPORT
-                ? exchange.request().content().consumed()
-                : term.database().open().isClosed() && RouteKind.mayWrite(exchange);
+        if (kind == RouteKind.IMPORT) {
+            return exchange.mayHaveCommitted();
+        }
+        HostedDatabase database = term.database();
+        return (database.open().isClosed() && RouteKind.mayWrite(exchange)) || (database.isReleased() && isMultiStep());
+    }
+
+    /** Whether the end of a term can fail the handler after it has committed, as when an upload checks its key once more. */
+    private boolean isMultiStep() {
+        return (kind == RouteKind.UPLOAD || kind == RouteKind.OTHER) && RouteKind.mayWrite(exchange);
     }
 
     private void awaitBarrier(long from, boolean hasRun) {

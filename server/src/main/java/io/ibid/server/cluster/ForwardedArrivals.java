@@ -1,5 +1,7 @@
 package io.ibid.server.cluster;
 
+import io.ibid.server.http.Failure;
+import io.ibid.server.routing.Route;
 import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 
 import io.helidon.http.Headers;
@@ -30,9 +32,23 @@ final class ForwardedArrivals implements Filter, DeviceRouter {
             exchange.authenticateAs(Principal.SERVER);
         } else {
             exchange.setClientAddress(ForwardedHeaders.clientSocket(headers).getAddress());
-            exchange.routeTo(headers.first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId()));
+            exchange.routeTo(chosenDatabase(exchange));
         }
         next.run();
+    }
+
+    /** A forwarder that has yet to learn of a new database takes its host name for one of the main database. */
+    private static String chosenDatabase(Exchange exchange) {
+        String chosen = exchange.request().headers().first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId());
+        Route route = exchange.route();
+        boolean isNamed = exchange.namesDatabase() && route != null && route.scope() != Route.Scope.SERVER;
+        if (isNamed && !chosen.equals(exchange.databaseId())) {
+            throw Failure.unavailable("the server that received the request does not know the database "
+                            + exchange.databaseId() + " yet")
+                    .with("Connection", "close")
+                    .refusal();
+        }
+        return chosen;
     }
 
     @Override

@@ -233,7 +233,7 @@ public abstract class Databases implements AutoCloseable {
         }
         if (id.equals(mainId())) {
             throw Failure.conflict("cannot drop the database " + requestedId
-                            + ": it is the server's main database, which holds the list of the others")
+                            + ": it is the server's main database")
                     .refusal();
         }
         return id;

@@ -42,6 +42,7 @@ public final class Exchange {
     private String databaseId;
     private @Nullable HostedDatabase database;
     private @Nullable ResponseGuard guard;
+    private boolean mayHaveCommitted;
     private Principal principal = Principal.ANONYMOUS;
     private InetAddress clientAddress;
     private Consumer<Failure> failureListener = failure -> {};
@@ -125,6 +126,16 @@ public final class Exchange {
     /** Runs the guard once, before the first response that is sent through this exchange, be it a failure. */
     public void guardResponse(ResponseGuard first) {
         guard = first;
+    }
+
+    /** From now on the handler may commit, and still fail afterwards. */
+    public void beginCommits() {
+        mayHaveCommitted = true;
+    }
+
+    /** Whether {@link #beginCommits} was called. */
+    public boolean mayHaveCommitted() {
+        return mayHaveCommitted;
     }
 
     private void checkResponse(int status) {
@@ -265,16 +276,21 @@ public final class Exchange {
         writer.sendUncompressed(status, contentType, length, body);
     }
 
-    /** Sends a failure in the body of the route. */
-    void fail(Failure cause) {
-        Failure failure = cause;
+    /** The failure that the client is to be told of: this one, unless the {@linkplain #guardResponse guard} overrules it. */
+    public Failure guarded(Failure cause) {
         try {
             checkResponse(cause.status());
+            return cause;
         } catch (Refusal overruled) {
-            failure = overruled.failure();
-            if (cause.headers().containsKey("Connection")) {
-                response.header(HeaderValues.CONNECTION_CLOSE);
-            }
+            return overruled.failure();
+        }
+    }
+
+    /** Sends a failure in the body of the route. */
+    void fail(Failure cause) {
+        Failure failure = guarded(cause);
+        if (cause.headers().containsKey("Connection")) {
+            response.header(HeaderValues.CONNECTION_CLOSE);
         }
         failureListener.accept(failure);
         response.status(Status.create(failure.status()));

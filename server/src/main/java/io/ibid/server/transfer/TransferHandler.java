@@ -75,6 +75,7 @@ public final class TransferHandler {
             Path file = Files.createTempFile("ibid-upload-", null);
             try {
                 receive(exchange, file);
+                exchange.beginCommits();
                 TransferResponse.of(exchange, transfer)
                         .respond(response -> response.sendReport(
                                 run(exchange, transfer, response, () -> formats.importFile(file, options, transfer))));

@@ -99,9 +99,10 @@ sealed interface TransferResponse {
             try {
                 work.run(this);
             } catch (Refusal refusal) {
+                Failure failure = exchange.guarded(refusal.failure());
                 Value error = Value.Struct.builder()
-                        .put("code", Value.of(refusal.failure().code()))
-                        .put("description", Value.of(refusal.failure().description()))
+                        .put("code", Value.of(failure.code()))
+                        .put("description", Value.of(failure.description()))
                         .build();
                 events.send(Value.Struct.builder()
                         .put("error", error)

@@ -124,6 +124,7 @@ final class FakeCluster implements AutoCloseable {
         volatile @Nullable Node believedLeader;
 
         volatile boolean failsBarriers;
+        volatile boolean knowsOnlyMain;
 
         Node(Path folder) throws IOException {
             this.folder = folder;
@@ -208,7 +209,7 @@ final class FakeCluster implements AutoCloseable {
 
         @Override
         public Collection<String> databaseIds() {
-            return ids;
+            return knowsOnlyMain ? List.of("demo") : ids;
         }
 
         @Override

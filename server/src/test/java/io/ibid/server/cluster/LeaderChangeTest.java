@@ -1,5 +1,12 @@
 package io.ibid.server.cluster;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
+import java.util.concurrent.atomic.AtomicReference;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.server.routing.Role;
+import io.ibid.server.routing.Route;
+import io.helidon.http.Method;
 import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
@@ -279,6 +286,62 @@ class LeaderChangeTest {
         }
         assertThat(failures).isEmpty();
         assertThat(orders()).isEqualTo(acknowledged.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application/json", "text/event-stream"})
+    void an_interrupted_import_has_an_unknown_outcome(String accepted) throws InterruptedException {
+        CompletableFuture<HttpResponse<String>> imported = front.send(front.request("/api/v5/import?endless", KEY)
+                .header("Accept", accepted)
+                .POST(BodyPublishers.ofString("first")));
+        await("its first commit", () -> count(cluster.database("demo"), "lines") == 1);
+        try (Tuning.Scope scope = with(LEADER_RELEASE_MS, 0)) {
+            leader.member.release("demo");
+        }
+        assertThat(imported.join().body()).contains("cluster/outcome-unknown");
+    }
+
+    @Test
+    void an_import_that_finds_no_place_has_certainly_written_nothing() throws IOException {
+        try (Tuning.Scope scope = with(HTTP_TRANSFERS, 0)) {
+            cluster.lead("demo", cluster.start(options -> {}));
+        }
+        HttpResponse<String> refused = front.call("POST", "/api/v5/import", "first");
+        assertThat(refused.statusCode()).as(refused.body()).isEqualTo(503);
+        assertThat(refused.body()).contains("imports and exports");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_route_that_the_end_of_the_term_fails_after_a_commit_has_an_unknown_outcome(boolean isReleased)
+            throws IOException {
+        AtomicReference<Node> node = new AtomicReference<>();
+        Route twoSteps = Route.database(Method.POST, "/two-steps", Role.WRITE, exchange -> {
+            exchange.database().open().execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+            node.get().failsBarriers = true;
+            if (isReleased) {
+                node.get().member.release("demo");
+            }
+            throw new IbidException(ErrorCode.CLUSTER_UNAVAILABLE, "deposed");
+        });
+        node.set(cluster.start(options -> options.extraRoutes(List.of(twoSteps))));
+        cluster.lead("demo", node.get());
+        try (Tuning.Scope scope = with(LEADER_RELEASE_MS, 0)) {
+            assertUnknown(node.get().call("POST", "/two-steps", ""));
+        }
+    }
+
+    @Test
+    void a_forwarder_that_lacks_a_new_database_cannot_send_its_writes_to_the_main_one() throws IOException {
+        leader.call("POST", "/api/v5/databases", "{'id':'shop'}");
+        front.knowsOnlyMain = true;
+        String body = RealServer.body(INSERT, "{}");
+        try (RawConnection client = new RawConnection(front.server.port())) {
+            client.send("POST /api/v5/store/execute HTTP/1.1\r\nHost: shop.example.test\r\nAuthorization: " + KEY
+                    + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+            assertThat(client.response()).startsWith("HTTP/1.1 503").contains("does not know the database shop");
+        }
+        assertThat(orders()).isZero();
     }
 
     @Test

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The life cycle of imports and exports over HTTP. The real formats are tested with the command line, which provides them. */
 @Timeout(120)
 public final class TransferRoutesTest {
-    /** The only format of this module's tests. An export with the option {@code endless} runs until it is cancelled. */
+    /** The only format of this module's tests. A transfer with the option {@code endless} runs until it is cancelled. */
     public static final class OneIdPerLine implements FileFormats {
         @Override
         public List<String> importFile(Path file, Map<String, String> options, Transfer transfer) {
@@ -44,20 +44,25 @@ public final class TransferRoutesTest {
                     transfer.execute("INSERT INTO lines DOCUMENTS ({'_id': :id})", arguments)
                             .close();
                 }
+                failWhenCancelled(options, transfer);
                 return List.of("imported");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
-        @Override
-        public void export(OutputStream out, Map<String, String> options, Transfer transfer) {
+        private static void failWhenCancelled(Map<String, String> options, Transfer transfer) {
             if (options.containsKey("endless")) {
                 CompletableFuture<Void> cancelled = new CompletableFuture<>();
                 transfer.whenCancelled(() -> cancelled.complete(null));
                 cancelled.join();
                 throw new IbidException(ErrorCode.VALIDATION, "cancelled");
             }
+        }
+
+        @Override
+        public void export(OutputStream out, Map<String, String> options, Transfer transfer) {
+            failWhenCancelled(options, transfer);
             try (ServedDatabase.Outcome rows = transfer.execute("SELECT _id FROM lines", Value.Struct.EMPTY)) {
                 for (Row row = rows.next(); row != null; row = rows.next()) {
                     out.write((Json.write(row.value().get("_id")) + "\n").getBytes(StandardCharsets.UTF_8));
