@@ -9,6 +9,11 @@ import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.control.Topics;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -32,9 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Joining, checkpoints, attachments and backups, with servers as processes. */
 @Timeout(600)
-@Tag("long")
+@Tag("slow")
 class ObjectStoreTest {
     private static final String NOTES = "SELECT * FROM notes";
+    private static final String NOTE = "INSERT INTO notes DOCUMENTS ({'text': 'hello'})";
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final List<ClusterKey> keys = new ArrayList<>();
@@ -54,6 +60,29 @@ class ObjectStoreTest {
     }
 
     @Test
+    void a_single_server_joins_with_its_attachment_and_another_server_gets_it_from_s3() throws Exception {
+        try (SeaweedFs s3 = SeaweedFs.start(folder);
+                Team team = new Team(folder)) {
+            String attachment;
+            try (OpenDatabase single = OpenDatabase.open(
+                            DatabaseOptions.server(team.data("first").resolve("demo"), "demo"));
+                    HeldContent content = single.attachments().add(new ByteArrayInputStream(content(1)))) {
+                single.execute(NOTE, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                        .close();
+                attachment = content.id().toString();
+            }
+
+            String[] cluster = with(newCluster(), s3.serveOptions());
+            team.server("first", cluster).terminate(LIMIT);
+            Child second = team.server("second", cluster);
+
+            assertDownload(second, attachment, 1);
+            team.awaitCount(second, NOTES, 1);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void a_single_server_joins_through_s3_and_a_new_one_takes_over_from_a_checkpoint() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {
@@ -76,6 +105,7 @@ class ObjectStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_devices_attachment_outlives_its_leader_and_backups_restore_the_cluster() throws Exception {
         try (Team team = new Team(folder)) {
             String[] cluster = newCluster("--object-store=" + folder.resolve("objects"));
@@ -111,6 +141,7 @@ class ObjectStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_server_with_a_taken_id_or_the_wrong_store_is_refused() throws Exception {
         try (Team team = new Team(folder)) {
             String[] storeless = newCluster();
@@ -132,7 +163,11 @@ class ObjectStoreTest {
         Path file = Files.writeString(
                 folder.resolve("key-" + keys.size()), UUID.randomUUID().toString());
         keys.add(ClusterKey.of(Files.readAllBytes(file)));
-        return with(options, List.of("--kafka=" + TestKafka.bootstrap(), "--cluster-key=" + file));
+        // A busy machine must not look like a wrong address.
+        Path patient = Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000");
+        return with(
+                options,
+                List.of("--kafka=" + TestKafka.bootstrap(), "--cluster-key=" + file, "--kafka-config=" + patient));
     }
 
     private static String[] with(String[] options, List<String> more) {
@@ -142,19 +177,19 @@ class ObjectStoreTest {
     }
 
     private void run(String... arguments) throws Exception {
-        Child.Ended ended = Child.run(folder, arguments);
+        Child.Ended ended = Child.run(folder, LIMIT, arguments);
         assertThat(ended.code()).as(ended.err()).isZero();
     }
 
     private String refusal(Path data, String[] options) throws Exception {
         String[] serve = {"serve", "--data=" + data, "--http=127.0.0.1:0", "--peer=127.0.0.1:0"};
-        Child.Ended ended = Child.run(folder, with(serve, List.of(options)));
+        Child.Ended ended = Child.run(folder, LIMIT, with(serve, List.of(options)));
         assertThat(ended.code()).as(ended.err()).isEqualTo(1);
         return ended.err();
     }
 
     private static void note(Child server) throws IOException {
-        server.http().require("INSERT INTO notes DOCUMENTS ({'text': 'hello'})");
+        server.http().require(NOTE);
     }
 
     /** Returns the number of notes that it wrote. */

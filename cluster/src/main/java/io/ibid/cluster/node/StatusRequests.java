@@ -1,6 +1,5 @@
 package io.ibid.cluster.node;
 
-import java.util.function.Predicate;
 import io.ibid.cluster.node.ClusterReport.Response;
 import io.ibid.cluster.placement.ServerInfo;
 import io.ibid.core.error.IbidException;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /** Asks the servers of the cluster for their {@link ReplicaReport}, and responds when they ask. Thread-safe. */
 final class StatusRequests {

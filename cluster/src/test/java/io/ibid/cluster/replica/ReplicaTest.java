@@ -1,8 +1,5 @@
 package io.ibid.cluster.replica;
 
-import java.nio.charset.StandardCharsets;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import static io.ibid.cluster.replica.ReplicaStatus.State.CLAIMING;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FAILED;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FOLLOWING;
@@ -35,6 +32,9 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,7 +155,8 @@ class ReplicaTest {
                     .cause()
                     .isInstanceOfSatisfying(
                             IbidException.class,
-                            failure -> assertThat(failure.code().text()).isIn("cluster/outcome-unknown", "store/closed"));
+                            failure ->
+                                    assertThat(failure.code().text()).isIn("cluster/outcome-unknown", "store/closed"));
         }
     }
 

@@ -1,16 +1,16 @@
 package io.ibid.server.cluster;
 
-import io.ibid.server.http.Failure;
-import io.ibid.server.routing.Route;
 import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 
 import io.helidon.http.Headers;
 import io.helidon.websocket.WsListener;
 import io.ibid.peer.transport.PeerAddress;
+import io.ibid.server.http.Failure;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import io.ibid.server.routing.Principal;
+import io.ibid.server.routing.Route;
 import io.ibid.server.sync.DeviceRouter;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,8 @@ final class ForwardedArrivals implements Filter, DeviceRouter {
 
     /** A forwarder that has yet to learn of a new database takes its host name for one of the main database. */
     private static String chosenDatabase(Exchange exchange) {
-        String chosen = exchange.request().headers().first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId());
+        String chosen =
+                exchange.request().headers().first(ForwardedHeaders.DATABASE).orElse(exchange.databaseId());
         Route route = exchange.route();
         boolean isNamed = exchange.namesDatabase() && route != null && route.scope() != Route.Scope.SERVER;
         if (isNamed && !chosen.equals(exchange.databaseId())) {

@@ -232,8 +232,7 @@ public abstract class Databases implements AutoCloseable {
             throw nothingToDrop(requestedId);
         }
         if (id.equals(mainId())) {
-            throw Failure.conflict("cannot drop the database " + requestedId
-                            + ": it is the server's main database")
+            throw Failure.conflict("cannot drop the database " + requestedId + ": it is the server's main database")
                     .refusal();
         }
         return id;

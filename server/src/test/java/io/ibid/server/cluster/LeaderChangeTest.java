@@ -1,18 +1,12 @@
 package io.ibid.server.cluster;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
-import java.util.concurrent.atomic.AtomicReference;
-import io.ibid.core.error.IbidException;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.server.routing.Role;
-import io.ibid.server.routing.Route;
-import io.helidon.http.Method;
 import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
 import static io.ibid.server.RealServer.KEY;
 import static io.ibid.server.cluster.FakeCluster.await;
 import static io.ibid.server.cluster.FakeCluster.count;
@@ -21,7 +15,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.helidon.http.Method;
 import io.helidon.http.WritableHeaders;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.ForwardingThreshold;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
@@ -38,6 +35,8 @@ import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.auth.TestDevice;
 import io.ibid.server.cluster.FakeCluster.Node;
+import io.ibid.server.routing.Role;
+import io.ibid.server.routing.Route;
 import io.ibid.server.tls.ClusterTls;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -56,6 +55,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -317,7 +317,10 @@ class LeaderChangeTest {
             throws IOException {
         AtomicReference<Node> node = new AtomicReference<>();
         Route twoSteps = Route.database(Method.POST, "/two-steps", Role.WRITE, exchange -> {
-            exchange.database().open().execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+            exchange.database()
+                    .open()
+                    .execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                    .close();
             node.get().failsBarriers = true;
             if (isReleased) {
                 node.get().member.release("demo");
