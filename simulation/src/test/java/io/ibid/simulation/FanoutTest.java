@@ -166,6 +166,24 @@ class FanoutTest {
     }
 
     @Test
+    void a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.KEEPALIVE_SESSIONS, 4).install()) {
+            connectShops();
+            lab.run(30_000);
+            lab.sent.clear();
+            lab.run(60_000);
+
+            assertThat(lab.labels()).containsOnly("PING").hasSizeBetween(2 * 5 * DEVICES, 2 * 6 * DEVICES);
+            assertThat(statusOf(6).get("status")).isEqualTo(Value.of("Connected"));
+
+            lab.network.cut(devices.get(6).address(), server.address());
+            lab.run(21_000);
+            assertThat(statusOf(6).get("status")).isEqualTo(Value.of("Not Connected"));
+        }
+    }
+
+    @Test
     void a_new_subscription_replaces_the_indexed_one() {
         connectShops();
         insertOrders(1, 100);

@@ -70,6 +70,7 @@ class SyncThresholdTest extends SessionScene {
                 production,
                 () -> new NarrowedScanTest()
                         .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id = 'o3'"));
+        under(production, new FanoutTest()::a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed);
         tooManyNeeds();
 
         assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();

@@ -124,20 +124,24 @@ final class LightDevice {
         @Override
         public void onReadable() throws IOException {
             lastReceivedMs = Poller.nowMs();
-            nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value();
             do {
                 handle(socket.receive());
                 flush();
             } while (socket.hasBuffered());
+            nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value() + stretchMs();
+        }
+
+        private long stretchMs() {
+            return (in.keepaliveFactor() - 1) * KEEPALIVE_INTERVAL_MS.value();
         }
 
         @Override
         public void onTick(long nowMs) throws IOException {
-            if (KEEPALIVE_TIMEOUT_MS.isReachedBy(nowMs - lastReceivedMs)) {
-                throw new IOException("the server was silent for " + KEEPALIVE_TIMEOUT_MS.value() + " ms");
+            if (KEEPALIVE_TIMEOUT_MS.isReachedBy(nowMs - lastReceivedMs - stretchMs())) {
+                throw new IOException("the server was silent for " + (nowMs - lastReceivedMs) + " ms");
             }
             if (nowMs >= nextPingMs) {
-                nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value();
+                nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value() + stretchMs();
                 out.add(new Message.Ping(false, nowMs));
                 flush();
             }

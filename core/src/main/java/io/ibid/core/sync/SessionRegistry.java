@@ -204,6 +204,11 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     }
 
     @Override
+    public int sessionCount() {
+        return sessions.size();
+    }
+
+    @Override
     public void beforeEvent(Session session) {
         dispatcher.activate(session);
     }

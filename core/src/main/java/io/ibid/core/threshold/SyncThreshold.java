@@ -33,6 +33,8 @@ public enum SyncThreshold implements Threshold {
     HANDSHAKE_TIMEOUT_MS(Range.limit(10_000)),
     /** The silence after which a PING is sent. */
     KEEPALIVE_INTERVAL_MS(Range.tunable(4_000, 500, 2_000)),
+    /** Sessions beyond which idle links are probed half as often; beyond twice as many, a third as often. */
+    KEEPALIVE_SESSIONS(Range.limit(2_000)),
     /** The silence after which a link counts as dead. */
     KEEPALIVE_TIMEOUT_MS(Range.limit(12_000)),
     /** The size from which a frame is sent without waiting for further messages. */

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.threshold.SyncThreshold;
 
@@ -23,6 +24,9 @@ final class Keepalive {
     private long lastSentMs;
     private long lastPingMs;
 
+    /** The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead. */
+    private int factor = 1;
+
     Keepalive(LinkProfile profile, long nowMs) {
         this.profile = profile;
         handshakeStartMs = nowMs;
@@ -36,6 +40,26 @@ final class Keepalive {
 
     void onFrameSent(long nowMs) {
         lastSentMs = nowMs;
+    }
+
+    /** The multiple of the interval that bounds the cost of so many sessions. */
+    static int factorFor(int sessions) {
+        SyncThreshold step = SyncThreshold.KEEPALIVE_SESSIONS;
+        return step.isExceededBy(sessions)
+                ? (int) Math.min(Math.ceilDiv(sessions, step.value()), Limits.KEEPALIVE_FACTOR)
+                : 1;
+    }
+
+    /** Stretches the interval, and returns whether that is a change. A probe keeps the same time for its response. */
+    boolean stretchTo(int multiple) {
+        boolean isLonger = multiple > factor;
+        factor = Math.max(factor, multiple);
+        return isLonger;
+    }
+
+    /** Whether a frame that arrives now needs a PING as its response: the remote peer may be unaware of the stretch, and hears nothing else. */
+    boolean owesPing(long nowMs) {
+        return factor > 1 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(toStandard(nowMs - lastSentMs));
     }
 
     /** Called for each SUBS: on a slow link, several large ones can take longer than the timeout before RESUME follows. */
@@ -58,22 +82,23 @@ final class Keepalive {
             return new HandshakeTimeout("no RESUME within " + scaled(handshakeTimeout) + " ms after HELLO");
         }
         long silentMs = nowMs - lastReceivedMs;
-        if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(toStandard(silentMs))) {
+        long stretchMs = hasResume ? (factor - 1) * scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) : 0;
+        if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(toStandard(silentMs - stretchMs))) {
             return new Dead("silent for " + silentMs + " ms");
         }
         // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
         long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
-        long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) - leadMs;
+        long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) + stretchMs - leadMs;
         boolean needsPing = hasHello
                 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(
-                        toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs))
+                        toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs - stretchMs))
                 && nowMs - lastPingMs >= intervalMs;
         if (needsPing) {
             lastPingMs = nowMs;
         }
         long nextCheckMs = silentMs < intervalMs
                 ? intervalMs - silentMs
-                : Math.min(intervalMs, scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) - silentMs);
+                : Math.min(intervalMs, scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) + stretchMs - silentMs);
         long slotMs = Math.max(1, leadMs / SLOTS_PER_LEAD);
         return new Alive(needsPing, Math.ceilDiv(nowMs + Math.max(nextCheckMs, 1), slotMs) * slotMs - nowMs);
     }

@@ -183,8 +183,16 @@ public final class Session implements Link.Handler, SessionContext {
             if (ChannelMultiplexer.isSideChannel(frame)) {
                 endProbation();
                 sideChannels.received(frame);
-                return;
-            }
+            } else {
+ dispatchMessages(frame);
+}
+if (out.size() == 0 && keepalive.owesPing(nowMs())) {
+send(new Message.Ping(false, nowMs()));
+}
+        });
+    }
+
+    private void dispatchMessages(byte[] frame) {
             in.open(frame);
             for (Message message = in.next(); message != null && !isEnded(); message = in.next()) {
                 if (message instanceof Message.Hello) {
@@ -195,7 +203,6 @@ public final class Session implements Link.Handler, SessionContext {
                     dispatch(passed);
                 }
             }
-        });
     }
 
     @Override
@@ -442,6 +449,7 @@ public final class Session implements Link.Handler, SessionContext {
     /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
     private void tick() {
         boolean isOpen = phase == Phase.OPEN;
+        keepalive.stretchTo(in.keepaliveFactor());
         Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished(), isCrowded());
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
@@ -456,6 +464,10 @@ public final class Session implements Link.Handler, SessionContext {
                 disconnect(cause);
             }
             case Keepalive.Alive(boolean needsPing, long nextCheckMs) -> {
+                int factor = Keepalive.factorFor(owner.sessionCount());
+                if (keepalive.stretchTo(factor)) {
+                    out.addKeepaliveFactor(factor);
+                }
                 boolean hasSentCut = isOpen && sender().onTick();
                 if (needsPing && !hasSentCut) {
                     send(new Message.Ping(false, nowMs()));

@@ -21,6 +21,8 @@ public interface SessionHost {
     /** See {@link SessionContext#isCrowded}. */
     boolean isCrowded();
 
+    int sessionCount();
+
     /** The session is about to handle an event. If it has skipped commits, its sender must learn that first. */
     void beforeEvent(Session session);
 

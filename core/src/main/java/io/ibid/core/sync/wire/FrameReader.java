@@ -25,6 +25,7 @@ public final class FrameReader {
     private @Nullable Long helloHlc;
 
     private @Nullable DictionaryReader dictionaries;
+    private int keepaliveFactor = 1;
     private ByLane<LaneReader> lanes = new ByLane<>();
 
     // These fields are sent as differences from their previous values, or only when they change.
@@ -135,10 +136,20 @@ public final class FrameReader {
 
     private void skip(int number) {
         try {
-            in.skip(in.count(1));
+            int length = in.count(1);
+            if (number == MessageType.KEEPALIVE_FACTOR && length == 1) {
+                keepaliveFactor = Math.max(keepaliveFactor, Math.min(in.u8(), Limits.KEEPALIVE_FACTOR));
+            } else {
+                in.skip(length);
+            }
         } catch (IbidException e) {
             throw new ProtocolException("malformed message of type " + number + ": " + e.getMessage());
         }
+    }
+
+    /** The greatest multiple of the keepalive interval that the remote peer has asked for so far, and at least 1. */
+    public int keepaliveFactor() {
+        return keepaliveFactor;
     }
 
     private Message read(MessageType type) {

@@ -100,10 +100,7 @@ public final class FrameWriter {
 
     /** Appends a message. A CHUNK takes the next {@code length} bytes of its lane. */
     public void add(Message message) {
-        if (out.size() == 0) {
-            out.u8(CHANNEL).u8(VERSION | (isFresh ? FRESH_DICTIONARIES : 0));
-            isFresh = false;
-        }
+        beginFrame();
         out.u8(MessageType.of(message).number());
         switch (message) {
             case Message.Hello m -> hello(m);
@@ -154,6 +151,19 @@ public final class FrameWriter {
     public void addLinkTerms(LinkTerms terms) {
         if (!terms.equals(LinkTerms.NONE)) {
             out.u8(MessageType.LINK_TERMS).blob(terms.encode());
+        }
+    }
+
+    /** See {@link FrameReader#keepaliveFactor}. */
+    public void addKeepaliveFactor(int factor) {
+        beginFrame();
+        out.u8(MessageType.KEEPALIVE_FACTOR).blob(new byte[] {(byte) factor});
+    }
+
+    private void beginFrame() {
+        if (out.size() == 0) {
+            out.u8(CHANNEL).u8(VERSION | (isFresh ? FRESH_DICTIONARIES : 0));
+            isFresh = false;
         }
     }
 

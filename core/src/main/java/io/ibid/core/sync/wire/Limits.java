@@ -2,6 +2,9 @@ package io.ibid.core.sync.wire;
 
 /** Sizes that the wire format fixes. The others are in {@link io.ibid.core.threshold.SyncThreshold}. */
 public final class Limits {
+    /** The greatest multiple of the keepalive interval that a peer may ask for. */
+    public static final int KEEPALIVE_FACTOR = 3;
+
     public static final int DATABASE_ID_BYTES_MAX = 16 << 10;
 
     /** Bytes of a credential, which may carry the largest permissions. */

@@ -32,6 +32,9 @@ enum MessageType {
     /** The {@link LinkTerms}, after HELLO and the introduction. They are read together with HELLO. */
     static final int LINK_TERMS = 0x88;
 
+    /** By how much a peer with very many sessions stretches the keepalive interval. Only a hint, so it is not a {@link Message}. */
+    static final int KEEPALIVE_FACTOR = 0x89;
+
     static final int RESUME_TOKEN = 0x01;
     static final int RESUME_TAGS = 0x02;
     static final int RESUME_EVICTED = 0x04;
