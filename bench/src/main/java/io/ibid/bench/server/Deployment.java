@@ -18,14 +18,15 @@ final class Deployment implements AutoCloseable {
     private List<DeviceLogin> logins = List.of();
     private int writes;
 
-    private Deployment(Path folder) throws IOException {
+    private Deployment(Path folder, boolean hasTls) throws IOException {
         this.folder = Files.createDirectories(folder);
-        this.server = new ServerProcess(folder);
+        this.server = new ServerProcess(folder, hasTls);
     }
 
     /** @param stores over how many stores the devices are spread */
-    static Deployment start(Path folder, int devices, int stores) throws IOException, InterruptedException {
-        Deployment deployment = new Deployment(folder);
+    static Deployment start(Path folder, int devices, int stores, boolean hasTls)
+            throws IOException, InterruptedException {
+        Deployment deployment = new Deployment(folder, hasTls);
         try {
             deployment.logins = Fleet.logIn(deployment.server, devices);
             deployment.fleet.connect(deployment.server, deployment.logins, stores);
@@ -37,7 +38,7 @@ final class Deployment implements AutoCloseable {
     }
 
     HttpConnection connect() throws IOException {
-        return HttpConnection.secure(server.port());
+        return server.connect();
     }
 
     /** Inserts an order that only one device selects, and waits until that device has it. */
@@ -67,10 +68,10 @@ final class Deployment implements AutoCloseable {
     }
 
     /** The devices stay disconnected until {@link #reconnectAll}. */
-    void restartServer() throws IOException, InterruptedException {
+    void restartServer(boolean hasTls) throws IOException, InterruptedException {
         fleet.disconnect();
         server.close();
-        server = new ServerProcess(folder);
+        server = new ServerProcess(folder, hasTls);
     }
 
     /** Returns when each device has received one document, and has uploaded its small peer info. */

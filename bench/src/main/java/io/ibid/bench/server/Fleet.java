@@ -62,7 +62,7 @@ final class Fleet implements AutoCloseable {
     static List<DeviceLogin> logIn(ServerProcess server, int count) throws InterruptedException {
         return Workers.run(WORKERS, worker -> {
                     List<DeviceLogin> logins = new ArrayList<>();
-                    try (HttpConnection connection = HttpConnection.secure(server.port())) {
+                    try (HttpConnection connection = server.connect()) {
                         for (int i = worker; i < count; i += WORKERS) {
                             logins.add(DeviceLogin.ofNewDevice(connection));
                         }

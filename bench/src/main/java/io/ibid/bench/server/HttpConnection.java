@@ -7,12 +7,12 @@ import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
-import org.jspecify.annotations.Nullable;
 
 /** A minimal HTTP/1.1 client on one connection. The JDK's client would take more processor time than the server. Confined to one thread. */
 final class HttpConnection implements Closeable {
@@ -22,37 +22,50 @@ final class HttpConnection implements Closeable {
     private static final String HOST_HEADER = "Host: " + BenchServer.HOST + "\r\n";
 
     private final int port;
-    private final boolean hasTls;
+    private final Kind kind;
     private Socket socket;
-    private @Nullable LightTls tls;
     private DataInputStream in;
+    private Output out;
 
-    private HttpConnection(int port, boolean hasTls) throws IOException {
+    enum Kind {
+        /** A plain socket, which is cheapest for a platform thread. */
+        SOCKET,
+        /** A plain channel, which a {@link Poller} can take over. */
+        CHANNEL,
+        TLS_CHANNEL
+    }
+
+    private interface Output {
+        void write(byte[] bytes) throws IOException;
+    }
+
+    HttpConnection(int port, Kind kind) throws IOException {
         this.port = port;
-        this.hasTls = hasTls;
+        this.kind = kind;
         connect();
     }
 
-    static HttpConnection plain(int port) throws IOException {
-        return new HttpConnection(port, false);
-    }
-
-    static HttpConnection secure(int port) throws IOException {
-        return new HttpConnection(port, true);
-    }
-
     private void connect() throws IOException {
-        socket = hasTls ? SocketChannel.open().socket() : new Socket(Proxy.NO_PROXY);
+        socket = kind == Kind.SOCKET
+                ? new Socket(Proxy.NO_PROXY)
+                : SocketChannel.open().socket();
         try {
             socket.connect(
                     new InetSocketAddress(InetAddress.getAllByName(BenchServer.HOST)[0], port),
                     CONNECT_TIMEOUT_MS.intValue());
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(CONNECT_TIMEOUT_MS.intValue());
-            tls = hasTls ? LightTls.connect(channel()) : null;
+            ChannelStream stream = kind == Kind.SOCKET ? null : new ChannelStream(channel());
+            if (stream != null && kind == Kind.TLS_CHANNEL) {
+                LightTls tls = LightTls.connect(stream);
+                in = new DataInputStream(tls);
+                out = tls::write;
+            } else {
+                InputStream plain = stream == null ? socket.getInputStream() : stream;
+                in = new DataInputStream(new BufferedInputStream(plain, BUFFER_BYTES));
+                out = stream == null ? socket.getOutputStream()::write : stream::write;
+            }
             socket.setSoTimeout(READ_TIMEOUT_MS);
-            in = new DataInputStream(
-                    tls != null ? tls : new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -83,7 +96,7 @@ final class HttpConnection implements Closeable {
         socket.setSoTimeout(timeoutMs);
     }
 
-    /** Only with TLS. */
+    /** Not for {@link Kind#SOCKET}. */
     SocketChannel channel() {
         return socket.getChannel();
     }
@@ -93,11 +106,7 @@ final class HttpConnection implements Closeable {
     }
 
     void write(byte[] bytes) throws IOException {
-        if (tls != null) {
-            tls.write(bytes);
-        } else {
-            socket.getOutputStream().write(bytes);
-        }
+        out.write(bytes);
     }
 
     /** Returns the body of the response, which must have a Content-Length unless it is empty. */

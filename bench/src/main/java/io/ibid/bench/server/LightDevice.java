@@ -85,7 +85,7 @@ final class LightDevice {
 
     /** Dials, and runs one session. Ends only by throwing. */
     void runSession(ServerProcess server, Poller poller, Listener listener) throws IOException {
-        try (WebSocket socket = new WebSocket(server.port(), "/_ditto")) {
+        try (WebSocket socket = new WebSocket(server, "/_ditto")) {
             Session session = new Session(socket, listener);
             session.start();
             poller.run(socket.channel(), session);

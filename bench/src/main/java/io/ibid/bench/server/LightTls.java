@@ -9,7 +9,6 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -23,7 +22,7 @@ import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
  * A TLS 1.3 client (RFC 8446) that only generates load. It negotiates what the JDK's client does, X25519 and AES-256-GCM, and the server
- * does a full handshake. But it <b>does not authenticate the server</b>, and its keys are predictable. With the JDK's client, thousands of
+ * does a full handshake. But it <b>does not authenticate the server</b>, and all connections use one key. With the JDK's client, thousands of
  * devices would take as much processor time as the server that shares their cores. Confined to one thread.
  */
 final class LightTls extends InputStream {
@@ -49,6 +48,13 @@ final class LightTls extends InputStream {
 
     private static final byte[] SERVER_KEY_SHARE = HexFormat.of().parseHex("00330024001d0020");
 
+    private static final byte[] PRIVATE_KEY = randomBytes();
+    private static final byte[] PUBLIC_KEY = new byte[X25519.POINT_SIZE];
+
+    static {
+        X25519.scalarMultBase(PRIVATE_KEY, 0, PUBLIC_KEY, 0);
+    }
+
     private final DataInputStream in;
     private final ChannelStream out;
     private final Mac mac = Mac.getInstance("HmacSHA384");
@@ -58,7 +64,7 @@ final class LightTls extends InputStream {
     private ByteBuffer received = ByteBuffer.allocate(0);
 
     /** Runs the handshake. */
-    static LightTls connect(SocketChannel channel) throws IOException {
+    static LightTls connect(ChannelStream channel) throws IOException {
         try {
             return new LightTls(channel);
         } catch (GeneralSecurityException e) {
@@ -66,8 +72,8 @@ final class LightTls extends InputStream {
         }
     }
 
-    private LightTls(SocketChannel channel) throws IOException, GeneralSecurityException {
-        out = new ChannelStream(channel);
+    private LightTls(ChannelStream channel) throws IOException, GeneralSecurityException {
+        out = channel;
         in = new DataInputStream(new BufferedInputStream(out, 1_024));
         byte[] shared = exchangeKeys();
 
@@ -93,9 +99,6 @@ final class LightTls extends InputStream {
 
     /** Sends the ClientHello, reads the ServerHello, and returns the shared secret. */
     private byte[] exchangeKeys() throws IOException {
-        byte[] privateKey = randomBytes();
-        byte[] publicKey = new byte[X25519.POINT_SIZE];
-        X25519.scalarMultBase(privateKey, 0, publicKey, 0);
         byte[] hello = message(
                 CLIENT_HELLO,
                 new ByteWriter()
@@ -105,7 +108,7 @@ final class LightTls extends InputStream {
                         .u8(RANDOM_BYTES)
                         .bytes(randomBytes())
                         .bytes(OFFER)
-                        .bytes(publicKey)
+                        .bytes(PUBLIC_KEY)
                         .toByteArray());
         out.write(fillRecord(newRecord(HANDSHAKE, hello.length), hello));
 
@@ -116,7 +119,7 @@ final class LightTls extends InputStream {
         for (int at = response.length - X25519.POINT_SIZE; at >= length; at--) {
             if (Arrays.equals(response, at - length, at, SERVER_KEY_SHARE, 0, length)) {
                 byte[] shared = new byte[X25519.POINT_SIZE];
-                X25519.scalarMult(privateKey, 0, response, at, shared, 0);
+                X25519.scalarMult(PRIVATE_KEY, 0, response, at, shared, 0);
                 return shared;
             }
         }

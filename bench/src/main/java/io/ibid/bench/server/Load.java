@@ -54,7 +54,7 @@ public final class Load implements Rounds.Side {
     /** Each client posts statements on a connection of its own, and fails if a response lacks the expected text. */
     public static Load overHttp(Duration turn, int port, LongFunction<String> bodies, String expected) {
         return new Load(turn, () -> new Client() {
-            private final HttpConnection connection = HttpConnection.plain(port);
+            private final HttpConnection connection = new HttpConnection(port, HttpConnection.Kind.SOCKET);
 
             @Override
             public void request(long number) throws IOException {

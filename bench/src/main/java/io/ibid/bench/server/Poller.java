@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Thread-safe. */
 final class Poller implements AutoCloseable {
-    private static final long TICK_MS = 100;
+    private static final long TICK_MS = 200;
 
     /** Called on the poller's thread. An exception ends the session. */
     interface Session {

@@ -43,7 +43,7 @@ record ReadsBenchmark(String name, int documents, Duration turn) implements Benc
     }
 
     private static String responseTo(String body, BenchServer server) throws IOException {
-        try (HttpConnection connection = HttpConnection.plain(server.port())) {
+        try (HttpConnection connection = new HttpConnection(server.port(), HttpConnection.Kind.SOCKET)) {
             return connection.post(BenchServer.EXECUTE_PATH, body);
         }
     }

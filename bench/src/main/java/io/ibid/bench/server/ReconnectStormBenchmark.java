@@ -8,12 +8,13 @@ import io.ibid.bench.Settings;
 import io.ibid.bench.server.ServerProcess.Gauge;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it,
- * and the server has stored the small peer info of all.
- * The new process is cold, and no TLS session is resumed. Measured once, whatever the number of rounds.
+ * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it, and
+ * the server has stored the small peer info of all. The new process is cold. Measured once on a plain port, as behind a proxy, and once with
+ * full TLS handshakes, whatever the number of rounds.
  */
 record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
     private static final double GOAL_SECONDS = 60;
@@ -21,41 +22,41 @@ record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Fleet.requireFileLimit(devices);
-        try (Deployment deployment = Deployment.start(settings.folder(), devices, ServerProcess.STORES)) {
-            deployment.restartServer();
-            try (HttpConnection http = deployment.connect()) {
-                for (int store = 0; store < ServerProcess.STORES; store++) {
-                    deployment.writeToStore(http, store);
-                }
-            }
-            long retriesBefore = deployment.retries();
-            Duration processorBefore = deployment.processorTime();
-            long startNs = System.nanoTime();
-            deployment.reconnectAll();
-            double seconds = (System.nanoTime() - startNs) / 1e9;
-            double processorMs =
-                    deployment.processorTime().minus(processorBefore).toNanos() / 1e6 / devices;
-            double megabytes = deployment.read(Gauge.LIVE_BYTES) / 1e6;
-            deployment.requireAllConnected();
-            return List.of(
-                    Figure.of(name, "goal", List.of(seconds), GOAL_SECONDS, "s", Better.LOWER, GOAL_SECONDS),
-                    Figure.of(
-                            name + "-heap",
-                            "limit",
-                            List.of(megabytes),
-                            ServerProcess.HEAP_BYTES / 1e6,
-                            "MB",
-                            Better.LOWER,
-                            null),
-                    Figure.of(name + "-cpu", "none", List.of(processorMs), Double.NaN, "ms/device", Better.LOWER, null),
-                    Figure.of(
-                            name + "-retries",
-                            "none",
-                            List.of((double) deployment.retries() - retriesBefore),
-                            Double.NaN,
-                            "dials",
-                            Better.LOWER,
-                            null));
+        try (Deployment deployment = Deployment.start(settings.folder(), devices, ServerProcess.STORES, false)) {
+            List<Measurement> lines = new ArrayList<>(storm(name, deployment, false));
+            lines.addAll(storm(name + "-tls", deployment, true));
+            return lines;
         }
+    }
+
+    private List<Measurement> storm(String row, Deployment deployment, boolean hasTls)
+            throws IOException, InterruptedException {
+        deployment.restartServer(hasTls);
+        try (HttpConnection http = deployment.connect()) {
+            for (int store = 0; store < ServerProcess.STORES; store++) {
+                deployment.writeToStore(http, store);
+            }
+        }
+        long retriesBefore = deployment.retries();
+        Duration processorBefore = deployment.processorTime();
+        long startNs = System.nanoTime();
+        deployment.reconnectAll();
+        double seconds = (System.nanoTime() - startNs) / 1e9;
+        double processorMs = deployment.processorTime().minus(processorBefore).toNanos() / 1e6 / devices;
+        double retries = (double) deployment.retries() - retriesBefore;
+        double megabytes = deployment.read(Gauge.LIVE_BYTES) / 1e6;
+        deployment.requireAllConnected();
+        return List.of(
+                Figure.of(row, "goal", List.of(seconds), GOAL_SECONDS, "s", Better.LOWER, GOAL_SECONDS),
+                Figure.of(
+                        row + "-heap",
+                        "limit",
+                        List.of(megabytes),
+                        ServerProcess.HEAP_BYTES / 1e6,
+                        "MB",
+                        Better.LOWER,
+                        null),
+                Figure.of(row + "-cpu", "none", List.of(processorMs), Double.NaN, "ms/device", Better.LOWER, null),
+                Figure.of(row + "-retries", "none", List.of(retries), Double.NaN, "dials", Better.LOWER, null));
     }
 }

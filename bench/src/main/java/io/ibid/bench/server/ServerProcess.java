@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A server with TLS in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
+ * A server in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
  * of {@link #STORES} stores. It prints its port, answers each {@link Gauge} on stdin with a number, and ends with its stdin. Confined to
  * one thread.
  */
@@ -39,21 +39,24 @@ final class ServerProcess implements AutoCloseable {
 
     private final Process process;
     private final int port;
+    private final boolean hasTls;
 
-    ServerProcess(Path folder) throws IOException {
+    ServerProcess(Path folder, boolean hasTls) throws IOException {
+        this.hasTls = hasTls;
 
         Stream<String> objectLayout = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.endsWith("UseCompactObjectHeaders"));
         List<String> options = Stream.concat(objectLayout, Stream.of("-Xms" + HEAP_BYTES, "-Xmx" + HEAP_BYTES))
                 .toList();
-        process = new ProcessBuilder(ChildJava.command(ServerProcess.class, options, folder.toString()))
+        process = new ProcessBuilder(
+                        ChildJava.command(ServerProcess.class, options, folder.toString(), String.valueOf(hasTls)))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = (int) readNumber();
     }
 
-    int port() {
-        return port;
+    HttpConnection connect() throws IOException {
+        return new HttpConnection(port, hasTls ? HttpConnection.Kind.TLS_CHANNEL : HttpConnection.Kind.CHANNEL);
     }
 
     long read(Gauge gauge) throws IOException {
@@ -92,7 +95,10 @@ final class ServerProcess implements AutoCloseable {
         PrintStream out = new PrintStream(System.out, true, UTF_8);
         System.setOut(System.err); // a log may go there
         Path folder = Path.of(arguments[0]);
-        try (BenchServer server = new BenchServer(folder, new TlsChoice.FromOwnAuthority(List.of()))) {
+        TlsChoice tls = Boolean.parseBoolean(arguments[1])
+                ? new TlsChoice.FromOwnAuthority(List.of())
+                : new TlsChoice.LoopbackOnly();
+        try (BenchServer server = new BenchServer(folder, tls)) {
             if (server.count("orders") == 0) { // not after a restart
                 server.insertOrders(IntStream.range(0, STORES)
                         .mapToObj(store -> Value.Struct.builder()

@@ -18,14 +18,16 @@ import java.util.List;
 record UnconcernedBenchmark(String name, int few, int some, int many, Duration turn) implements Benchmark {
     private static final double GOAL_SOME = 1.3;
     private static final double GOAL_MANY = 2;
-    private static final int WARM_UP_TURNS = 3;
+    private static final int WARM_UP_TURNS = 5;
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Fleet.requireFileLimit(few + some + many);
-        try (Deployment small = Deployment.start(settings.folder().resolve("few"), few, ServerProcess.STORES);
-                Deployment medium = Deployment.start(settings.folder().resolve("some"), some, ServerProcess.STORES);
-                Deployment large = Deployment.start(settings.folder().resolve("many"), many, ServerProcess.STORES)) {
+        try (Deployment small = Deployment.start(settings.folder().resolve("few"), few, ServerProcess.STORES, true);
+                Deployment medium =
+                        Deployment.start(settings.folder().resolve("some"), some, ServerProcess.STORES, true);
+                Deployment large =
+                        Deployment.start(settings.folder().resolve("many"), many, ServerProcess.STORES, true)) {
             List<Deployment> all = List.of(large, medium, small);
             List<Rounds.Side> sides = all.stream()
                     .<Rounds.Side>map(deployment -> slice -> microsPerWrite(deployment))

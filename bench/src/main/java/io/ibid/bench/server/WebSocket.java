@@ -17,8 +17,8 @@ final class WebSocket implements Closeable {
 
     private final HttpConnection connection;
 
-    WebSocket(int port, String path) throws IOException {
-        connection = HttpConnection.secure(port);
+    WebSocket(ServerProcess server, String path) throws IOException {
+        connection = server.connect();
         try {
             connection.setReadTimeout(CONNECT_TIMEOUT_MS.intValue());
             connection.upgradeToWebSocket(path);

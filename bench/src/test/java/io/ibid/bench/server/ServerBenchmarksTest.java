@@ -91,7 +91,15 @@ final class ServerBenchmarksTest {
 
         assertThat(lines)
                 .extracting(Measurement::bench)
-                .containsExactly("storm", "storm-heap", "storm-cpu", "storm-retries");
+                .containsExactly(
+                        "storm",
+                        "storm-heap",
+                        "storm-cpu",
+                        "storm-retries",
+                        "storm-tls",
+                        "storm-tls-heap",
+                        "storm-tls-cpu",
+                        "storm-tls-retries");
         assertThat(lines.getFirst().value()).isPositive();
     }
 

@@ -49,7 +49,7 @@ final class CommitDispatcher {
     private final Map<Session, Long> dormant = new LinkedHashMap<>();
 
     /** The dormant sessions by remote store. There is mostly one, and two while a link is half open. */
-    private final Map<StoreId, List<Session>> dormantByStore = new TreeMap<>();
+    private final Map<StoreId, List<Session>> dormantByStore = new LinkedHashMap<>();
 
     private final SubscriptionIndex index = new SubscriptionIndex();
 

@@ -59,7 +59,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private long startedSessions;
 
     /** The sessions that have received a valid HELLO, by remote peer, oldest first. */
-    private final SortedMap<PeerKey, List<Session>> sessionsByPeer = new TreeMap<>();
+    private final Map<PeerKey, List<Session>> sessionsByPeer = new LinkedHashMap<>();
 
     /** One for each configured address. All are idle while sync is stopped. */
     private final SortedMap<String, Dialer> dialers = new TreeMap<>();

@@ -5,10 +5,19 @@ import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
 import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http1.Http1ConnectionListener;
+import io.ibid.server.tls.HandshakeQueue;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
-/** Asks a guard about each request for a WebSocket. It wraps the read timeout, because the web server supports only one listener. */
-record GuardedUpgrades(ReadTimeout readTimeout, UpgradeGuard guard) implements Http1ConnectionListener {
+/**
+ * Asks a guard about each request for a WebSocket. It wraps the read timeout, because the web server supports only one listener.
+ *
+ * @param queue null if connections have waited in it before their TLS handshake
+ */
+record GuardedUpgrades(
+        ReadTimeout readTimeout,
+        UpgradeGuard guard,
+        @Nullable HandshakeQueue queue) implements Http1ConnectionListener {
     @Override
     public void prologue(ConnectionContext connection, HttpPrologue prologue) {
         readTimeout.prologue(connection, prologue);
@@ -20,8 +29,14 @@ record GuardedUpgrades(ReadTimeout readTimeout, UpgradeGuard guard) implements H
         if (headers.value(HeaderNames.UPGRADE).orElse("").contains("websocket")) {
             try {
                 guard.check(((InetSocketAddress) connection.remotePeer().address()).getAddress(), headers);
+                if (queue != null && !queue.awaitTurn()) {
+                    throw Failure.unavailable(HandshakeQueue.OVERLOADED).refusal();
+                }
             } catch (Refusal refusal) {
                 throw refusal.ofUpgrade();
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                throw Failure.unavailable("the server is stopping").refusal().ofUpgrade();
             }
         }
     }

@@ -12,6 +12,7 @@ import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.tls.CertificateSource;
+import io.ibid.server.tls.HandshakeQueue;
 import io.ibid.server.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +42,7 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param port 0 for any free one
      * @param certificates null for plain HTTP
      * @param requests handles every request but the WebSocket upgrades that {@code sockets} accepts
-     * @param backlog see {@link ListenerTls#of}
+     * @param backlog the most tasks that wait for the loop of any database; handshakes wait while it is long
      * @throws IbidException {@code transport/listen-failed} when the port cannot be had
      */
     public static HttpEndpoint open(
@@ -56,13 +57,11 @@ public final class HttpEndpoint implements AutoCloseable {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
+        HandshakeQueue queue = new HandshakeQueue(backlog);
         WebServer server = WebServer.builder()
                 .address(address)
                 .port(port)
-                .tls(
-                        certificates == null
-                                ? Tls.builder().enabled(false).build()
-                                : ListenerTls.of(certificates, backlog))
+                .tls(certificates == null ? Tls.builder().enabled(false).build() : ListenerTls.of(certificates, queue))
                 .maxTcpConnections(ConnectionLimit.ofProcess())
                 .backlog(BACKLOG)
                 // Otherwise the second of two small writes waits up to 40 ms for the client's delayed ACK.
@@ -81,7 +80,8 @@ public final class HttpEndpoint implements AutoCloseable {
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
                 .addProtocol(Http1Config.builder()
-                        .addReceiveListener(new GuardedUpgrades(readTimeout, upgrades))
+                        .addReceiveListener(
+                                new GuardedUpgrades(readTimeout, upgrades, certificates == null ? queue : null))
                         .build())
                 .addProtocol(WsConfig.create())
                 .directHandlers(PlainErrors.handlers(readTimeout, limits))

@@ -3,7 +3,6 @@ package io.ibid.server.tls;
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
-import io.ibid.peer.transport.Rejections;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,15 +30,11 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     /** The first byte of every TLS connection. */
     private static final int HANDSHAKE_RECORD = 0x16;
 
-    private static final String OVERLOADED =
-            "Closing connections that have waited too long for a TLS handshake: more arrive than the processors can serve. Devices retry by themselves";
-
     private static final String USE_HTTPS =
             "{\"error\":{\"code\":\"transport/tls-required\",\"description\":\"this port requires TLS; use https:// or wss://\"}}";
 
     private final CertificateSource certificates;
     private final HandshakeQueue queue;
-    private final Rejections overload = new Rejections();
 
     AcceptingSocketFactory(CertificateSource certificates, HandshakeQueue queue) {
         this.queue = queue;
@@ -72,10 +67,7 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     private void awaitTurn() throws IOException {
         try {
             if (!queue.awaitTurn()) {
-                if (overload.isNew("queue", OVERLOADED)) {
-                    LOG.warn(OVERLOADED);
-                }
-                throw new SSLException(OVERLOADED);
+                throw new SSLException(HandshakeQueue.OVERLOADED);
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

@@ -8,10 +8,13 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Starts TLS handshakes no faster than the processors finish them.
+ * Starts handshakes no faster than the processors finish them: those of TLS, or on a plain port those of WebSockets.
  *
  * <p>Virtual threads are not preempted. If thousands of devices connect at once, their public-key operations stand in the scheduler's queue
  * ahead of every open connection, until keepalives and the handshakes themselves time out. So new connections wait here, and only one at a
@@ -20,7 +23,12 @@ import java.util.function.IntSupplier;
  *
  * <p>The newest connection goes first. Under overload the oldest client is about to give up, and its handshake would be wasted. Thread-safe.
  */
-final class HandshakeQueue {
+public final class HandshakeQueue {
+    /** Why {@link #awaitTurn} has returned false. */
+    public static final String OVERLOADED = "more connections arrive than the processors can serve";
+
+    private static final Logger LOG = LoggerFactory.getLogger(HandshakeQueue.class);
+
     /** Any sleep will do: it sends the thread to the end of the scheduler's queue, which a yield does not guarantee. */
     private static final Duration PAUSE = Duration.ofNanos(50_000);
 
@@ -33,19 +41,25 @@ final class HandshakeQueue {
     private final SequencedSet<CountDownLatch> waiting = new LinkedHashSet<>();
 
     private final IntSupplier backlog;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private boolean isOccupied;
 
     /** @param backlog the most tasks that wait for the loop of any database */
-    HandshakeQueue(IntSupplier backlog) {
+    public HandshakeQueue(IntSupplier backlog) {
         this.backlog = backlog;
     }
 
     /** Blocks until the caller may start its handshake. Returns false if that has taken too long. */
-    boolean awaitTurn() throws InterruptedException {
+    public boolean awaitTurn() throws InterruptedException {
         CountDownLatch turn = enter();
         try {
             if (HTTPS_HANDSHAKE_QUEUE_MS.observe(
                     !turn.await(HTTPS_HANDSHAKE_QUEUE_MS.value(), TimeUnit.MILLISECONDS))) {
+                if (!hasWarned.getAndSet(true)) {
+                    LOG.warn(
+                            "Refusing connections that have waited too long: {}. Devices retry by themselves",
+                            OVERLOADED);
+                }
                 return false;
             }
             Thread.sleep(PAUSE);

@@ -4,7 +4,6 @@ import io.helidon.common.tls.Tls;
 import io.helidon.common.tls.TlsClientAuth;
 import io.helidon.common.tls.TlsConfig;
 import java.security.SecureRandom;
-import java.util.function.IntSupplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -22,14 +21,13 @@ public final class ListenerTls extends SSLContextSpi {
     private final CertificateSource certificates;
     private final SSLSocketFactory sockets;
 
-    private ListenerTls(CertificateSource certificates, IntSupplier backlog) {
+    private ListenerTls(CertificateSource certificates, HandshakeQueue queue) {
         this.certificates = certificates;
-        this.sockets = new AcceptingSocketFactory(certificates, new HandshakeQueue(backlog));
+        this.sockets = new AcceptingSocketFactory(certificates, queue);
     }
 
-    /** @param backlog the most tasks that wait for the loop of any database; handshakes wait while it is long */
-    public static Tls of(CertificateSource certificates, IntSupplier backlog) {
-        ListenerTls tls = new ListenerTls(certificates, backlog);
+    public static Tls of(CertificateSource certificates, HandshakeQueue queue) {
+        ListenerTls tls = new ListenerTls(certificates, queue);
         TlsConfig.Builder builder = Tls.builder();
         if (certificates.requiresClientCertificate()) {
             builder.clientAuth(TlsClientAuth.REQUIRED)

@@ -21,8 +21,10 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -42,6 +44,9 @@ public final class PeerRegistry {
     private final Runnable onStatusChanged;
     private final CoalescingTimer setAsideSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
+
+    /** The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every level. */
+    private final Map<PeerKey, PeerProgress> byHash = new LinkedHashMap<>();
 
     /** How many known peers have each store. More than one only if a folder was copied. */
     private final SortedMap<StoreId, Integer> peersByStore = new TreeMap<>();
@@ -84,7 +89,7 @@ public final class PeerRegistry {
 
     /** Adds or updates a peer whose session was admitted. */
     public void register(RemotePeer remote) {
-        PeerProgress known = byKey.get(remote.peerKey());
+        PeerProgress known = byHash.get(remote.peerKey());
         PeerProgress peer = known == null ? add(newProgress(remote)) : known;
         countStore(peer.storeId(), -1);
         countStore(remote.storeId(), 1);
@@ -93,6 +98,7 @@ public final class PeerRegistry {
 
     private PeerProgress add(PeerProgress peer) {
         byKey.put(peer.key(), peer);
+        byHash.put(peer.key(), peer);
         countStore(peer.storeId(), 1);
         invalidateStatus(peer.key());
         return peer;
@@ -104,7 +110,7 @@ public final class PeerRegistry {
 
     /** Whether a known peer with another key has the remote peer's store id. */
     public boolean isStoreTaken(RemotePeer remote) {
-        PeerProgress known = byKey.get(remote.peerKey());
+        PeerProgress known = byHash.get(remote.peerKey());
         int own = known != null && known.storeId().equals(remote.storeId()) ? 1 : 0;
         return peersByStore.getOrDefault(remote.storeId(), 0) > own;
     }
@@ -116,12 +122,12 @@ public final class PeerRegistry {
     }
 
     public @Nullable PeerProgress find(PeerKey peer) {
-        return byKey.get(peer);
+        return byHash.get(peer);
     }
 
     /** The peer must be registered. */
     public PeerProgress get(RemotePeer remote) {
-        PeerProgress peer = byKey.get(remote.peerKey());
+        PeerProgress peer = byHash.get(remote.peerKey());
         if (peer == null) {
             throw new AssertionError("remote peer " + remote.peerKey() + " is not registered");
         }
@@ -156,7 +162,7 @@ public final class PeerRegistry {
     }
 
     private void forEachWithSetAside(Consumer<PeerProgress> action) {
-        setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byKey.get(key))));
+        setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byHash.get(key))));
     }
 
     // ---- status rows
@@ -220,6 +226,7 @@ public final class PeerRegistry {
         for (PeerProgress peer : List.copyOf(byKey.values())) {
             if (peer.checkExpired(cutoffMs, nowMs)) {
                 byKey.remove(peer.key());
+                byHash.remove(peer.key());
                 countStore(peer.storeId(), -1);
                 invalidateStatus(peer.key());
                 setAside.put(peer.key(), SetAside.NONE);

@@ -3,8 +3,10 @@ package io.ibid.core.sync.send;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -21,6 +23,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +82,7 @@ public final class Sender {
                 out,
                 new FilterTags(host.access(), remote),
                 new RemoteEvictions(),
-                new RepairQueue(host.writer(), remote.storeId()),
+                new RepairQueue(this::submitShort, remote.storeId()),
                 new OutgoingSetAside(host, session, remote, this::wake),
                 new SenderStatistics(),
                 this::wake);
@@ -88,6 +91,15 @@ public final class Sender {
         this.retained = new RetainedOffers(context, lanes);
         this.pump = new SendPump(context, subscriptions, lanes, unit, retained);
         this.reconciliation = new SendReconciliation(context, subscriptions, lanes, pump);
+    }
+
+    /** With many sessions, a write that takes the lock by itself would wait for a long turn of the loop. */
+    private void submitShort(Decision decision, Consumer<Decided> done) {
+        if (session.isCrowded()) {
+            host.writer().submitShared(decision, done);
+        } else {
+            host.writer().submit(decision, done);
+        }
     }
 
     private void transitionTo(Phase next) {

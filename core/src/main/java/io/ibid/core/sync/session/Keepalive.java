@@ -1,7 +1,7 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.SyncThreshold;
 
 /** The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. Loop only. */

@@ -184,25 +184,25 @@ public final class Session implements Link.Handler, SessionContext {
                 endProbation();
                 sideChannels.received(frame);
             } else {
- dispatchMessages(frame);
-}
-if (out.size() == 0 && keepalive.owesPing(nowMs())) {
-send(new Message.Ping(false, nowMs()));
-}
+                dispatchMessages(frame);
+            }
+            if (out.size() == 0 && keepalive.owesPing(nowMs())) {
+                send(new Message.Ping(false, nowMs()));
+            }
         });
     }
 
     private void dispatchMessages(byte[] frame) {
-            in.open(frame);
-            for (Message message = in.next(); message != null && !isEnded(); message = in.next()) {
-                if (message instanceof Message.Hello) {
-                    remoteTerms = in.linkTerms(frame);
-                }
-                Message passed = owner.interceptor().inbound(this, message);
-                if (passed != null) {
-                    dispatch(passed);
-                }
+        in.open(frame);
+        for (Message message = in.next(); message != null && !isEnded(); message = in.next()) {
+            if (message instanceof Message.Hello) {
+                remoteTerms = in.linkTerms(frame);
             }
+            Message passed = owner.interceptor().inbound(this, message);
+            if (passed != null) {
+                dispatch(passed);
+            }
+        }
     }
 
     @Override

@@ -131,13 +131,19 @@ public final class SyncStatus {
     private void refreshEntry(PeerKey key) {
         PeerProgress peer = host.peers().find(key);
         List<Session> sessions = connections.with(key);
-        open.remove(key);
+        Session newest = null;
+        for (Session session : sessions) {
+            newest = session.isOpen() ? session : newest;
+        }
+        if (peer == null || newest == null) {
+            open.remove(key);
+        } else {
+            open.put(key, newest);
+        }
         if (peer == null) {
             entries.remove(key);
             return;
         }
-        sessions.stream().filter(Session::isOpen).forEach(session -> open.put(key, session));
-        Session newest = open.get(key);
         entries.put(
                 key,
                 new PeerEntry(
