@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Sends the batches of one term to the log, and sends them again until they are read back. Batches gather in an open entry until somebody
+ * Sends the batches of one term to the log, and sends them again until they are read back. Batches gather in an open entry until a writer
  * waits for them, so one record carries a whole group commit. A sequence number always names the same bytes, which makes resending harmless.
  */
 final class Proposals {
@@ -34,7 +34,7 @@ final class Proposals {
     private long confirmed;
     /** Every batch of a closed entry lies below this sequence number. */
     private long written;
-    /** Somebody waits for {@link #confirmed} to reach this. */
+    /** A barrier waits for {@link #confirmed} to reach this. */
     private long awaited;
 
     private long progressAtMs;
