@@ -39,6 +39,10 @@ final class LightDevice {
     private static final long FIRST_REPORT_MS = 1_000;
     private static final long REPORT_INTERVAL_MS = 300_000;
     private static final int BACKFILL_LANE = 1;
+
+    /** What a lane may carry before the first CREDIT. */
+    private static final long CREDIT_BYTES = 64 << 10;
+
     private static final long CAPABILITIES = Message.Hello.LANES
             | Message.Hello.LAZY
             | Message.Hello.REFUSALS
@@ -100,6 +104,8 @@ final class LightDevice {
         private final FrameWriter out = new FrameWriter(hlc);
         private long serverRevision;
         private int stagedOrders;
+        private long liveBytes;
+        private long grantedBytes = CREDIT_BYTES;
         private long sentReports;
         private long lastReceivedMs = Poller.nowMs();
         private long nextPingMs = Long.MAX_VALUE;
@@ -207,8 +213,7 @@ final class LightDevice {
                 // From the server to the device.
                 case Message.ResumeOk ok ->
                     ok.queries().forEach(id -> out.add(new Message.Recon(id, new ReconStep.Open(Fingerprint.EMPTY))));
-                case Message.Chunk chunk ->
-                    chunk.entries().forEach(entry -> stagedOrders += entry.key().equals(report.key()) ? 0 : 1);
+                case Message.Chunk chunk -> stage(chunk);
                 case Message.Held held ->
                     out.add(new Message.Held(held.collection(), new HeldStep.Filter(HashFilter.of(new long[0], 0))));
                 case Message.Cut cut -> apply(cut);
@@ -241,6 +246,16 @@ final class LightDevice {
                                     QUERY_IDS,
                                     Message.NO_TAGS,
                                     List.of()));
+        }
+
+        /** Grants credit when half of it is used. The backfill of one order never needs more than the initial credit. */
+        private void stage(Message.Chunk chunk) {
+            chunk.entries().forEach(entry -> stagedOrders += entry.key().equals(report.key()) ? 0 : 1);
+            liveBytes += chunk.lane() == 0 ? chunk.length() : 0;
+            if (grantedBytes - liveBytes < CREDIT_BYTES / 2) {
+                grantedBytes = liveBytes + CREDIT_BYTES;
+                out.add(new Message.Credit(0, grantedBytes));
+            }
         }
 
         private void apply(Message.Cut cut) {
