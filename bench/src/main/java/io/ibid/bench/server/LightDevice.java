@@ -39,10 +39,7 @@ final class LightDevice {
     private static final long FIRST_REPORT_MS = 1_000;
     private static final long REPORT_INTERVAL_MS = 300_000;
     private static final int BACKFILL_LANE = 1;
-
-    /** What a lane may carry before the first CREDIT. */
-    private static final long CREDIT_BYTES = 64 << 10;
-
+    private static final long CREDIT_BYTES = SyncThreshold.INITIAL_CREDIT_BYTES.value();
     private static final long CAPABILITIES = Message.Hello.LANES
             | Message.Hello.LAZY
             | Message.Hello.REFUSALS
