@@ -57,6 +57,7 @@ public final class KafkaSettings {
             "socket.connection.setup.timeout.ms", "3000",
             "socket.connection.setup.timeout.max.ms", "10000",
             "metadata.max.age.ms", "10000",
+            "metadata.recovery.rebootstrap.trigger.ms", "10000",
             "linger.ms", "0",
             "enable.metrics.push", "false",
             "metric.reporters", "");

@@ -35,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FailoverTest {
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
+
+    /** Kafka replaces the broker first, which may take an election of its controller. */
+    private static final Duration BROKER_OUTAGE_MAX = Duration.ofSeconds(45);
+
     private static final int CATALOG_DOCUMENTS = 1_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -114,6 +118,7 @@ class FailoverTest {
         report("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         List<Duration> failovers = new ArrayList<>();
+        List<Duration> brokerOutages = new ArrayList<>();
         for (int fault = 0; fault < Integer.getInteger("ibid.faults", 50); fault++) {
             List<? extends ChildProcess> kind = random.nextInt(5) < 3 ? cluster.servers() : kafka.brokers();
             ChildProcess victim = kind.get(random.nextInt(kind.size()));
@@ -123,13 +128,12 @@ class FailoverTest {
                 pauseFor(victim, Duration.ofMillis(random.nextInt(8_000)));
             } else {
                 Duration outage = choice <= 2 ? kill(victim) : pause(victim);
-                if (victim instanceof IbidProcess) {
-                    failovers.add(outage);
-                }
+                (victim instanceof IbidProcess ? failovers : brokerOutages).add(outage);
             }
         }
         check();
         assertThat(failovers).allSatisfy(outage -> assertThat(outage).isLessThan(FAILOVER_MAX));
+        assertThat(brokerOutages).allSatisfy(outage -> assertThat(outage).isLessThan(BROKER_OUTAGE_MAX));
     }
 
     @Test

@@ -93,20 +93,32 @@ public final class KafkaLog implements ReplicationLog {
         }
     }
 
-    /** A producer that throws may be in a fatal state, so it is replaced. */
+    /**
+     * Returns when a record has failed, so that the producer is replaced. One that has thrown may be in a fatal state, and one whose records
+     * expire can keep waiting for a paused broker for minutes after Kafka has replaced that broker.
+     */
     private void sendWithNewProducer() throws InterruptedException {
         byte[] record = outgoing.take();
         Map<String, Object> config = settings.producer("log-" + name());
         config.putIfAbsent("max.block.ms", "2000");
         config.putIfAbsent("delivery.timeout.ms", deliveryTimeoutMs(config));
         Producer<byte[], byte[]> producer = new KafkaProducer<>(config);
+        AtomicBoolean hasExpired = new AtomicBoolean();
+        Thread feeder = Thread.currentThread();
         try {
-            while (true) {
+            while (!hasExpired.get()) {
                 var unused = producer.send(
                         new ProducerRecord<>(name(), partition.partition(), null, key.seal(name(), record)),
-                        (metadata, failure) -> sent(failure));
+                        (metadata, failure) -> {
+                            sent(failure);
+                            // A failure in this thread means that the producer is still looking for a broker.
+                            if (failure != null && !feeder.equals(Thread.currentThread())) {
+                                hasExpired.set(true);
+                            }
+                        });
                 record = outgoing.take();
             }
+            append(record);
         } finally {
             Thread.interrupted(); // closing would fail otherwise
             producer.close(Duration.ofMillis(500));
