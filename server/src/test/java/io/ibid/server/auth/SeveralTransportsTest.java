@@ -312,9 +312,10 @@ final class SeveralTransportsTest {
 
     @Test
     void the_routing_hint_is_sent_in_a_header() throws Exception {
-        ServerSocket balancer = closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
         for (String key :
                 new String[] {KEY, null}) { // with a key the first request is an upgrade, and without one a login
+            // Each has its own port, because the previous peer may have left a connection behind.
+            ServerSocket balancer = closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
             Ditto till = peer(key == null ? "keyless" : "till", key);
             long hint = key == null ? 7 : 42;
             till.updateTransportConfig(config -> config.global().routingHint(hint));

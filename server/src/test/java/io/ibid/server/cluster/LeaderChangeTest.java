@@ -482,7 +482,10 @@ class LeaderChangeTest {
 
         leader.link.holdsRequests = true;
         try (Tuning.Scope scope = with(MEMBER_TIMEOUT_MS, 50)) {
-            assertThat(front.get("/api/v5/audit").body()).contains("unreachableServers");
+            // Only a handshake records the timeout, so pooled connections must be used up first.
+            do {
+                assertThat(front.get("/api/v5/audit").body()).contains("unreachableServers");
+            } while (coverage.gaps(MEMBER_TIMEOUT_MS).toString().contains("never crossed"));
         }
         int connections = leader.link.accepted.get();
         CompletableFuture<HttpResponse<String>> read = front.begin(SELECT);
