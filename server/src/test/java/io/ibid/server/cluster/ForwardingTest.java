@@ -161,12 +161,20 @@ class ForwardingTest {
     void a_refused_upload_gets_the_reason(boolean isChunked) {
         assertThat(upload("a wrong key", new byte[200_000], isChunked).statusCode())
                 .isEqualTo(401);
-        assertThat(upload(KEY, new byte[8 << 20], isChunked).body()).contains("http/body-too-large");
+        // Beyond the greatest limit, the forwarder's web server would close the connection before the leader sees
+        // anything.
+        assertThat(post("/api/v5/store/execute", "application/json", KEY, new byte[2 << 20], isChunked)
+                        .body())
+                .contains("http/body-too-large");
     }
 
     private static HttpResponse<String> upload(String key, byte[] content, boolean isChunked) {
-        return front.send(front.request("/api/v5/attachments/upload", key)
-                        .header("Content-Type", "application/octet-stream")
+        return post("/api/v5/attachments/upload", "application/octet-stream", key, content, isChunked);
+    }
+
+    private static HttpResponse<String> post(String path, String type, String key, byte[] content, boolean isChunked) {
+        return front.send(front.request(path, key)
+                        .header("Content-Type", type)
                         .POST(
                                 isChunked
                                         ? BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(content))
