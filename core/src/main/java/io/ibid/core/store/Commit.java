@@ -10,11 +10,11 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ public final class Commit implements AutoCloseable {
         this.before = before.acquire();
         this.after = after.acquire();
         this.touched = touched;
-        this.collections = collections;
+        this.collections = Collections.unmodifiableSortedSet(collections);
         this.evicts = evicts;
         this.echoes = echoes;
         this.newReferences = newReferences;
@@ -85,7 +85,7 @@ public final class Commit implements AutoCloseable {
 
     /** The collections with a touched document. */
     public SortedSet<String> collections() {
-        return new TreeSet<>(collections);
+        return collections;
     }
 
     /** Whether some of the touched documents were forgotten here. */

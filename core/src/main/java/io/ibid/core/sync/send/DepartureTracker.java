@@ -44,7 +44,12 @@ final class DepartureTracker {
     }
 
     private boolean isTracked(String collection) {
-        return lanes.all().stream().anyMatch(lane -> lane.subscriptions().selectsPartOf(collection));
+        for (SendLane lane : lanes.all()) {
+            if (lane.subscriptions().selectsPartOf(collection)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasUnchecked() {

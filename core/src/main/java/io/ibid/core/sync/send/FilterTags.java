@@ -82,6 +82,9 @@ final class FilterTags {
     /** Returns the changed tags of the subscribed collections. The caller must send them, since they count as announced from now on. */
     SortedMap<String, Long> takeChanges(Predicate<String> isSubscribed) {
         SortedMap<String, Long> now = current();
+        if (now.isEmpty() && announced.isEmpty()) {
+            return Message.NO_TAGS;
+        }
         SortedMap<String, Long> changes = new TreeMap<>();
         for (String collection : differing(announced, now)) {
             if (isSubscribed.test(collection)) {
@@ -113,6 +116,9 @@ final class FilterTags {
     }
 
     private SortedMap<String, Long> current() {
+        if (readRules.isEmpty() && access.scopes().byCollection().isEmpty()) {
+            return Message.NO_TAGS;
+        }
         SortedMap<String, Long> tags = new TreeMap<>(readRules);
         for (String collection : access.scopes().byCollection().keySet()) {
             if (!access.isInScope(remote, collection)) {

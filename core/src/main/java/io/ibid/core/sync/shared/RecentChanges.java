@@ -4,9 +4,14 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.RecentShapes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +26,12 @@ public final class RecentChanges {
     private long from;
     private long upTo;
 
+    /** The documents of the newest commit that a sender has converted. */
+    private final Map<DocumentKey, PlainFields> converted = new TreeMap<>();
+
     /** Adds a published commit. */
     public void add(Commit commit) {
+        converted.clear();
         if (commit.id() != upTo + 1) {
             restartAfter(commit.id() - 1);
         }
@@ -56,6 +65,16 @@ public final class RecentChanges {
     /** Whether the cache holds every change after the commit, up to exactly this head. */
     public boolean covers(long after, long head) {
         return from <= after && head == upTo;
+    }
+
+    /** Like {@link PlainFields#of}, but converts a small document of the newest commit only once for all senders. */
+    public @Nullable PlainFields plainFields(Record record, RecentShapes shapes) {
+        boolean isShared = record.commit() == upTo
+                && from < upTo
+                && !QueryThreshold.RECENT_RECORD_BYTES.isExceededBy(record.sizeBytes());
+        return isShared
+                ? converted.computeIfAbsent(record.key(), key -> PlainFields.of(record, shapes))
+                : PlainFields.of(record, shapes);
     }
 
     /** A view of the entries after the commit, in the order of the index. */
