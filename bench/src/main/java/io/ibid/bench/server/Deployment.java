@@ -74,6 +74,11 @@ final class Deployment implements AutoCloseable {
         server = new ServerProcess(folder, hasTls);
     }
 
+    /** Returns when the server has seen all sessions end. The devices stay disconnected until {@link #reconnectAll}. */
+    void disconnectAll() throws IOException, InterruptedException {
+        fleet.disconnectFrom(server);
+    }
+
     /** Returns when each device has received one document, and has uploaded its small peer info. */
     void reconnectAll() throws InterruptedException {
         fleet.reconnect(server);

@@ -32,8 +32,8 @@ final class Fleet implements AutoCloseable {
     private static final long WAIT_SECONDS = 180;
     private static final long STATUS_PAUSE_MS = 1_000;
 
-    /** The server's status rows lag by up to a second. */
-    private static final int STATUS_READS = 5;
+    /** The server's status rows lag by up to a second, and thousands of sessions take several seconds to end. */
+    private static final int STATUS_READS = 30;
 
     private final List<Member> members = new ArrayList<>();
     private final Semaphore reports = new Semaphore(0);
@@ -213,11 +213,7 @@ final class Fleet implements AutoCloseable {
 
     /** Also fails if a device has received a document that was not meant for it. */
     void requireAllConnected(ServerProcess server) throws IOException, InterruptedException {
-        long sessions = server.read(Gauge.CONNECTED_DEVICES);
-        for (int reads = 1; sessions != members.size() && reads < STATUS_READS; reads++) {
-            Thread.sleep(STATUS_PAUSE_MS);
-            sessions = server.read(Gauge.CONNECTED_DEVICES);
-        }
+        long sessions = countSessions(server, members.size());
         if (sessions != members.size()) {
             throw new BenchmarkFailure(
                     "the server has " + sessions + " sessions for " + members.size() + " devices" + lastFailure());
@@ -225,6 +221,25 @@ final class Fleet implements AutoCloseable {
         if (!arrivalsNs.isEmpty()) {
             throw new BenchmarkFailure("the devices have received " + arrivalsNs.size() + " documents too many");
         }
+    }
+
+    /** Like {@link #disconnect}, and waits until the server has noticed. */
+    void disconnectFrom(ServerProcess server) throws IOException, InterruptedException {
+        disconnect();
+        long sessions = countSessions(server, 0);
+        if (sessions > 0) {
+            throw new BenchmarkFailure("the server still has " + sessions + " sessions of disconnected devices");
+        }
+    }
+
+    /** Reads again for a while if the server has another number of sessions than expected. */
+    private static long countSessions(ServerProcess server, int expected) throws IOException, InterruptedException {
+        long sessions = server.read(Gauge.CONNECTED_DEVICES);
+        for (int reads = 1; sessions != expected && reads < STATUS_READS; reads++) {
+            Thread.sleep(STATUS_PAUSE_MS);
+            sessions = server.read(Gauge.CONNECTED_DEVICES);
+        }
+        return sessions;
     }
 
     private String lastFailure() {

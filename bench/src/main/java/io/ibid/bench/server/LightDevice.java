@@ -121,6 +121,7 @@ final class LightDevice {
             flush();
             if (socket.hasBuffered()) {
                 onReadable();
+                flush();
             }
         }
 
@@ -129,7 +130,6 @@ final class LightDevice {
             lastReceivedMs = Poller.nowMs();
             do {
                 handle(socket.receive());
-                flush();
             } while (socket.hasBuffered());
             nextPingMs = lastReceivedMs + KEEPALIVE_INTERVAL_MS.value() + stretchMs();
         }
@@ -155,7 +155,8 @@ final class LightDevice {
             }
         }
 
-        private void flush() throws IOException {
+        @Override
+        public void flush() throws IOException {
             if (out.size() > 0) {
                 socket.send(out.take());
             }

@@ -6,19 +6,27 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 
-/** Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Thread-safe. */
+/**
+ * Runs the sessions of a fleet on one thread, which takes half the processor time of a thread for each. Reading goes ahead of responding,
+ * because a real device does not wait for the responses of other devices before it sees a document. Thread-safe.
+ */
 final class Poller implements AutoCloseable {
     private static final long TICK_MS = 200;
+    private static final int RESPONSES_PER_TURN = 16;
 
     /** Called on the poller's thread. An exception ends the session. */
     interface Session {
         /** Handles at least one message, and all that it has buffered. */
         void onReadable() throws IOException;
+
+        /** Sends the responses to the messages that it has handled. */
+        void flush() throws IOException;
 
         void onTick(long nowMs) throws IOException;
     }
@@ -31,6 +39,7 @@ final class Poller implements AutoCloseable {
 
     private final Selector selector = Selector.open();
     private final Queue<Entry> added = new ConcurrentLinkedQueue<>();
+    private final Queue<Entry> responding = new ArrayDeque<>();
     private final Thread thread =
             Thread.ofPlatform().name("bench-poller").daemon().unstarted(this::poll);
 
@@ -64,7 +73,14 @@ final class Poller implements AutoCloseable {
     private void poll() {
         try (selector) {
             for (long tickAtMs = nowMs(); !Thread.currentThread().isInterrupted(); ) {
-                selector.select(key -> step((Entry) key.attachment(), entry -> entry.session.onReadable()), TICK_MS);
+                if (responding.isEmpty()) {
+                    selector.select(this::read, TICK_MS);
+                } else {
+                    selector.selectNow(this::read);
+                }
+                for (int i = 0; i < RESPONSES_PER_TURN && !responding.isEmpty(); i++) {
+                    step(responding.remove(), entry -> entry.session.flush());
+                }
                 for (Entry next = added.poll(); next != null; next = added.poll()) {
                     step(next, entry -> entry.channel.register(selector, SelectionKey.OP_READ, entry));
                 }
@@ -78,6 +94,13 @@ final class Poller implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void read(SelectionKey key) {
+        step((Entry) key.attachment(), entry -> {
+            entry.session.onReadable();
+            responding.add(entry);
+        });
     }
 
     private void step(Entry entry, Step step) {

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A server restarts, and all its devices dial at the same moment. Each has missed one document. The time ends when the last one has it, and
- * the server has stored the small peer info of all. The new process is cold. Measured once on a plain port, as behind a proxy, and once with
- * full TLS handshakes, whatever the number of rounds.
+ * All devices of a server dial at the same moment. Each has missed one document. The time ends when the last one has it, and the server has
+ * stored the small peer info of all. Three storms are measured once each, whatever the number of rounds: after a restart with a plain port,
+ * as behind a proxy; after a restart with TLS; and with TLS after an outage of the network, which the server's process survives.
  */
 record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
     private static final double GOAL_SECONDS = 60;
@@ -23,15 +23,17 @@ record ReconnectStormBenchmark(String name, int devices) implements Benchmark {
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Fleet.requireFileLimit(devices);
         try (Deployment deployment = Deployment.start(settings.folder(), devices, ServerProcess.STORES, false)) {
-            List<Measurement> lines = new ArrayList<>(storm(name, deployment, false));
-            lines.addAll(storm(name + "-tls", deployment, true));
+            deployment.restartServer(false);
+            List<Measurement> lines = new ArrayList<>(storm(name, deployment));
+            deployment.restartServer(true);
+            lines.addAll(storm(name + "-tls", deployment));
+            deployment.disconnectAll();
+            lines.addAll(storm(name + "-tls-outage", deployment));
             return lines;
         }
     }
 
-    private List<Measurement> storm(String row, Deployment deployment, boolean hasTls)
-            throws IOException, InterruptedException {
-        deployment.restartServer(hasTls);
+    private List<Measurement> storm(String row, Deployment deployment) throws IOException, InterruptedException {
         try (HttpConnection http = deployment.connect()) {
             for (int store = 0; store < ServerProcess.STORES; store++) {
                 deployment.writeToStore(http, store);

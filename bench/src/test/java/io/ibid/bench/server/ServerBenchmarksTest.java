@@ -99,7 +99,11 @@ final class ServerBenchmarksTest {
                         "storm-tls",
                         "storm-tls-heap",
                         "storm-tls-cpu",
-                        "storm-tls-retries");
+                        "storm-tls-retries",
+                        "storm-tls-outage",
+                        "storm-tls-outage-heap",
+                        "storm-tls-outage-cpu",
+                        "storm-tls-outage-retries");
         assertThat(lines.getFirst().value()).isPositive();
     }
 

@@ -137,7 +137,9 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         DocumentKey key = record.key();
-        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) ? null : context.host().recentChanges().plainFields(record, shapes());
+        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base)
+                ? null
+                : context.host().recentChanges().plainFields(record, shapes());
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
             context.out().lane(number).append(key, plain);
             onWritten(key);
