@@ -21,7 +21,7 @@ public final class ServerBenchmarks {
                 new WritesBenchmark("server/writes", TURN),
                 new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE),
                 new UnconcernedBenchmark("fanout/unconcerned", 30, 300, 10_000, KEEPALIVE),
-                new BroadcastBenchmark("fanout/all", 1_000, 20),
+                new BroadcastBenchmark("fanout/all", 1_000, 100),
                 new ReconnectStormBenchmark("fanout/reconnect-storm", 10_000));
     }
 }

@@ -114,10 +114,9 @@ final class ServerBenchmarksTest {
         List<Measurement> one =
                 new UnconcernedBenchmark("one", 2, 20, 40, Duration.ofMillis(500)).run(Settings.trial(folder));
 
-        assertThat(all).extracting(Measurement::bench).containsExactly("all", "all-p50");
-        assertThat(all.getLast().value())
-                .isPositive()
-                .isLessThanOrEqualTo(all.getFirst().value());
+        assertThat(all).extracting(Measurement::bench).containsExactly("all", "all-p50", "all-max");
+        assertThat(all.get(1).value()).isPositive();
+        assertThat(all.getFirst().value()).isBetween(all.get(1).value(), all.getLast().value());
         assertThat(one).extracting(Measurement::bench).containsExactly("one", "one-40");
         assertThat(one).allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
     }
