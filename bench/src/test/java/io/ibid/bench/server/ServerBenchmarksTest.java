@@ -116,7 +116,8 @@ final class ServerBenchmarksTest {
 
         assertThat(all).extracting(Measurement::bench).containsExactly("all", "all-p50", "all-max");
         assertThat(all.get(1).value()).isPositive();
-        assertThat(all.getFirst().value()).isBetween(all.get(1).value(), all.getLast().value());
+        assertThat(all.getFirst().value())
+                .isBetween(all.get(1).value(), all.getLast().value());
         assertThat(one).extracting(Measurement::bench).containsExactly("one", "one-40");
         assertThat(one).allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
     }

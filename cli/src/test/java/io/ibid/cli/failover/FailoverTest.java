@@ -112,6 +112,7 @@ class FailoverTest {
     /** {@code -Dibid.faults=N} changes the number, and {@code -Dibid.seed=N} repeats a run's choice of faults. */
     @Test
     @Tag("long")
+    @Tag("alone")
     void fifty_random_faults_lose_nothing_and_writes_resume_within_ten_seconds_of_a_servers_failure()
             throws InterruptedException {
         long seed = Long.getLong("ibid.seed", System.nanoTime());

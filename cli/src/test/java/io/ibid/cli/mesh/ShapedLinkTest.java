@@ -1,7 +1,12 @@
-package io.ibid;
+package io.ibid.cli.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.Ditto;
+import io.ibid.DittoAttachment;
+import io.ibid.DittoAttachmentFetchResult;
+import io.ibid.DittoConfig;
+import io.ibid.DittoFactory;
 import io.ibid.peer.transport.SharedKey;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real sockets and real time, through a {@link ShapingRelay}. The simulator's {@code SlowLinkTest} shows the same without a clock. */
 @Tag("long")
+@Tag("alone")
 @Timeout(180)
 class ShapedLinkTest {
     private static final String KEY = SharedKey.generatePem();

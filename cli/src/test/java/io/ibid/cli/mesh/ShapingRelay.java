@@ -1,4 +1,4 @@
-package io.ibid;
+package io.ibid.cli.mesh;
 
 import java.io.IOException;
 import java.io.InputStream;
