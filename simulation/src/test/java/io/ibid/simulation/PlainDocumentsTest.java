@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,6 +66,37 @@ class PlainDocumentsTest {
             assertThat(Lab.field(device, "cars", "c6", "owner")).isEqualTo("ann");
             assertThat(Lab.field(device, "cars", "c6", "miles")).isEqualTo("6");
             return contents(device);
+        }
+    }
+
+    @Test
+    void a_document_that_is_converted_once_reaches_all_devices_in_its_latest_version() {
+        assertThat(broadcast(StoreThreshold.PLAIN_DOCUMENT_SLOTS.value())).isEqualTo(broadcast(0));
+    }
+
+    /** The car enters the subscriptions of two devices, and with the next commit those of two others. */
+    private static List<List<String>> broadcast(long plainSlots) {
+        Tuning tuning = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots);
+        try (Tuning.Scope scope = tuning.install()) {
+            Lab lab = new Lab(1 << 20, 1 << 20, 256 << 20);
+            SimulatedPeer server = lab.peer(true);
+            lab.start(server, List.of());
+            List<SimulatedPeer> devices = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                devices.add(lab.peer(false));
+                lab.start(devices.getLast(), List.of(server));
+                lab.subscribe(devices.getLast(), i % 2 == 0 ? BLUE : BLUE.replace("blue", "red"));
+            }
+            lab.run(5_000);
+            lab.write(server, t -> Lab.insert(t, "cars", "c1", "color", "blue", "miles", 1));
+            lab.run(1_000);
+            lab.write(server, t -> Lab.set(t, "cars", "c1", "color", "red"));
+            lab.run(1_000);
+
+            for (SimulatedPeer device : devices) {
+                assertThat(Lab.field(device, "cars", "c1", "color")).isEqualTo("red");
+            }
+            return devices.stream().map(PlainDocumentsTest::contents).toList();
         }
     }
 
