@@ -46,11 +46,12 @@ public final class UseClient {
                 new Statement()
                         .statement("INSERT INTO orders DOCUMENTS (:order)")
                         .args(Map.of("order", order)),
+                null,
                 null);
         System.out.println("inserted: " + inserted.getMutatedDocumentIds());
         Statement select = new Statement().statement("SELECT NULL AS note, price, tags FROM orders");
         System.out.println(
-                "selected: " + store.execute(select, inserted.getCommitId()).getItems());
+                "selected: " + store.execute(select, inserted.getCommitId(), null).getItems());
         System.out.println("invalid statement: " + execute(client, "SELECT * FORM orders"));
     }
 
@@ -94,7 +95,7 @@ public final class UseClient {
     private static String execute(ApiClient client, String statement) throws Exception {
         try {
             return new StoreApi(client)
-                    .execute(new Statement().statement(statement), null)
+                    .execute(new Statement().statement(statement), null, null)
                     .getItems()
                     .toString();
         } catch (ApiException e) {
