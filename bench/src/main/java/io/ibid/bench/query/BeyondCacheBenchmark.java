@@ -6,6 +6,7 @@ import io.ibid.bench.ChildJava;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import java.io.IOException;
+import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.nio.file.Files;
@@ -42,6 +43,8 @@ record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
         }
         try (ObjectInputStream in =
                 new ObjectInputStream(Files.newInputStream(settings.folder().resolve(RESULTS)))) {
+            // The Helidon server of an earlier benchmark may have made the process reject every class.
+            in.setObjectInputFilter(ObjectInputFilter.Config.createFilter("io.ibid.bench.*;java.lang.*;!*"));
             return List.of((Measurement[]) in.readObject());
         } catch (ClassNotFoundException e) {
             throw new IOException("cannot read the results of " + name, e);

@@ -54,6 +54,7 @@ public final class HttpEndpoint implements AutoCloseable {
             WsRouting.Builder sockets,
             UpgradeGuard upgrades,
             IntSupplier backlog) {
+        keepSerialFilter();
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         ReadTimeout readTimeout = new ReadTimeout(timeout);
@@ -99,6 +100,12 @@ public final class HttpEndpoint implements AutoCloseable {
             readTimeout.close();
             throw e;
         }
+    }
+
+    /** By default the web server forbids Java deserialization in the whole process, which belongs to the application that embeds Ibid. */
+    private static void keepSerialFilter() {
+        System.getProperties().putIfAbsent("helidon.serialFilter.missing.action", "IGNORE");
+        System.getProperties().putIfAbsent("helidon.serialFilter.failure.action", "IGNORE");
     }
 
     /** The web server logs why it cannot listen, and goes on; so find out before. */

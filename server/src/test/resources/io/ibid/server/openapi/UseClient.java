@@ -50,8 +50,8 @@ public final class UseClient {
                 null);
         System.out.println("inserted: " + inserted.getMutatedDocumentIds());
         Statement select = new Statement().statement("SELECT NULL AS note, price, tags FROM orders");
-        System.out.println(
-                "selected: " + store.execute(select, inserted.getCommitId(), null).getItems());
+        System.out.println("selected: "
+                + store.execute(select, inserted.getCommitId(), null).getItems());
         System.out.println("invalid statement: " + execute(client, "SELECT * FORM orders"));
     }
 
