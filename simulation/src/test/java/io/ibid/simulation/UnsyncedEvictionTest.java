@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -31,6 +33,14 @@ class UnsyncedEvictionTest extends SessionScene {
         lab.write(remote, t -> Lab.insert(t, "orders", "a", "status", "OPEN"));
         lab.run(2_000);
         goOffline();
+    }
+
+    /** Without a resume token, RESUME names no evictions. */
+    private void beforeTheFirstContact(boolean ofServer) {
+        remote = lab.peer(ofServer);
+        device = lab.peer(false);
+        lab.start(remote, List.of(), ORDERS);
+        lab.start(device, List.of(), ORDERS);
     }
 
     private void goOffline() {
@@ -70,6 +80,44 @@ class UnsyncedEvictionTest extends SessionScene {
         assertThat(lab.commits).noneMatch(commit -> commit.startsWith(device.address() + " unit"));
         assertThat(retained(device)).isZero();
         assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_document_that_was_inserted_again_comes_back_merged_with_its_evicted_copy(boolean isServer) {
+        beforeTheFirstContact(isServer);
+        lab.write(device, t -> Lab.insert(t, "orders", "b", "status", "OPEN", "note", "no sugar"));
+        lab.write(device, t -> Lab.evict(t, "orders", "b"));
+        lab.write(device, t -> Lab.insert(t, "orders", "b", "status", "PAID"));
+
+        goOnline();
+
+        for (SimulatedPeer peer : List.of(remote, device)) {
+            assertThat(Lab.field(peer, "orders", "b", "status")).isEqualTo("PAID");
+            assertThat(Lab.field(peer, "orders", "b", "note")).isEqualTo("no sugar");
+        }
+        assertThat(retained(device)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_initial_document_that_was_inserted_again_gets_its_evicted_changes_back(boolean isServer) {
+        beforeTheFirstContact(isServer);
+        Value.Struct seed = Value.Struct.builder()
+                .put("_id", Value.of("b"))
+                .put("status", Value.of("OPEN"))
+                .build();
+        lab.write(device, t -> t.insert("orders", seed, Typing.FLEXIBLE, Target.Conflict.FAIL, true));
+        lab.write(device, t -> Lab.set(t, "orders", "b", "status", "PAID"));
+        lab.write(device, t -> Lab.evict(t, "orders", "b"));
+        lab.write(device, t -> t.insert("orders", seed, Typing.FLEXIBLE, Target.Conflict.FAIL, true));
+        assertThat(Lab.field(device, "orders", "b", "status")).isEqualTo("OPEN");
+
+        goOnline();
+
+        assertThat(Lab.field(remote, "orders", "b", "status")).isEqualTo("PAID");
+        assertThat(Lab.field(device, "orders", "b", "status")).isEqualTo("PAID");
+        assertThat(retained(device)).isZero();
     }
 
     @ParameterizedTest

@@ -107,9 +107,11 @@ class WorldTest {
      * <p>100770: every anti-entropy round of a session offered again the documents that the remote peer had declined.
      *
      * <p>201770: surplus documents are offered one per page, on a slow disk.
+     *
+     * <p>913794: an evicted copy and a new document of its id arrived in one unit, and their merge never went back.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770})
+    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794})
     @Tag("slow")
     void storms_with_tiny_thresholds_stay_fixed(long seed) {
         run(seed, seed, Climate.STORMY.tiny());
