@@ -294,8 +294,9 @@ public final class Oracle {
     private List<Written> seeAll(int peer, Published state) {
         Shown shown = shown(peer);
         List<Written> fresh = new ArrayList<>();
-        TreeSet<DocumentKey> keys = new TreeSet<>(byDocument.keySet());
-        keys.addAll(shown.history.keySet()); // INITIAL documents belong to no transaction
+        // INITIAL documents belong to no transaction, and a crash may come between their commit and its publication.
+        TreeSet<DocumentKey> keys = new TreeSet<>(truth.keySet());
+        keys.addAll(shown.history.keySet());
         for (DocumentKey key : keys) {
             VersionVector vv = vv(state, key);
             shown.note(key, state.commitId(), vv);
