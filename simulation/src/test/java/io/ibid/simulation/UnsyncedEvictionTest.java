@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** EVICT hides a document at once, and its unsynced changes still reach a remote peer. */
@@ -143,6 +144,27 @@ class UnsyncedEvictionTest extends SessionScene {
         assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
         assertThat(retained(device)).isZero();
         assertThat(Lab.knows(device, "orders", "a")).isFalse();
+    }
+
+    static IntStream delaysMs() {
+        return IntStream.range(0, 40).map(step -> 25 * step);
+    }
+
+    @ParameterizedTest
+    @MethodSource("delaysMs")
+    void a_peer_gets_the_changes_of_a_second_eviction_at_any_step_of_the_first_delivery(int delayMs) {
+        lab = Lab.distant();
+        offlineWithAnOpenOrder(false, ORDERS);
+        completeAndEvict("a");
+        Lab.process(device).database().sync().connect(remote.address());
+        lab.run(delayMs);
+
+        lab.write(device, t -> Lab.insert(t, "orders", "a", "status", "COMPLETE", "note", "again"));
+        lab.write(device, t -> Lab.evict(t, "orders", "a"));
+        lab.run(5_000);
+
+        assertThat(Lab.field(remote, "orders", "a", "note")).isEqualTo("again");
+        assertThat(retained(device)).isZero();
     }
 
     @Test

@@ -210,12 +210,16 @@ final class RetainedOffers {
         List<Entry> confirmed = new ArrayList<>();
         List<DocumentKey> lacking = new ArrayList<>();
         closed.forEach((key, offer) -> {
-            if (offer.step == Step.COPY && !remote.isServer()) {
-                queued.put(key, Step.SECOND_DIGEST);
-            } else if (deliveries.endsAt(remote.isServer(), key.collection())) {
+            boolean isCopyToPeer = offer.step == Step.COPY && !remote.isServer();
+            if (!deliveries.endsAt(remote.isServer(), key.collection())) {
+                if (isCopyToPeer) {
+                    lacking.add(key);
+                }
+            } else if (!isCopyToPeer) {
                 confirmed.add(new Entry(offer.commit, key));
-            } else if (offer.step == Step.SECOND_DIGEST) {
-                lacking.add(key);
+            } else if (!open.containsKey(key)) {
+                // An open offer may be of a newer copy. A NEED of that one must not pass for a refusal of this one.
+                queued.put(key, Step.SECOND_DIGEST);
             }
         });
         closed.clear();
