@@ -44,6 +44,7 @@ public class MutationOracleTest {
     private final Coverage coverage = new Coverage();
     private int changed;
     private int refused;
+    private int undecided;
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -53,6 +54,7 @@ public class MutationOracleTest {
         }
         assertThat(changed).isGreaterThan(STORES * STATEMENTS_PER_STORE / 3);
         assertThat(refused).isBetween(STORES, STORES * STATEMENTS_PER_STORE / 3);
+        assertThat(undecided).isLessThanOrEqualTo(STORES / 1_000);
         coverage.requireEach(required(), LEAST);
     }
 
@@ -93,6 +95,10 @@ public class MutationOracleTest {
                 String place = "store " + seed + " statement " + i + (strict ? " strict: " : ": ")
                         + text.replaceAll("\\s+", " ") + " over " + indexes;
                 naive = mutate(text, strict, naive, database, place);
+                if (naive == null) {
+                    undecided++;
+                    return;
+                }
                 writer.spellings().forEach(coverage::count);
                 String select = writer.select();
                 select(
@@ -131,8 +137,9 @@ public class MutationOracleTest {
         }
     }
 
-    /** The naive store afterwards. */
-    private NaiveStore mutate(String text, boolean strict, NaiveStore before, OracleDatabase database, String place) {
+    /** The naive store afterwards; null if only the reference came to an operand that is too large, so that it has no result to compare. */
+    private @Nullable NaiveStore mutate(
+            String text, boolean strict, NaiveStore before, OracleDatabase database, String place) {
         List<Answer> answers = new ArrayList<>();
         @Nullable IbidException refusal = null;
         try {
@@ -151,6 +158,9 @@ public class MutationOracleTest {
         try {
             expected = NaiveMutation.run(command, after, before, ids, strict, place);
         } catch (NaiveFunctions.Refusal naive) {
+            if (refusal == null && naive instanceof NaiveFunctions.TooLarge) {
+                return null;
+            }
             assertThat(refusal)
                     .as("%s refused by the reference: %s", place, naive.getMessage())
                     .isNotNull();

@@ -206,7 +206,7 @@ final class NaiveDates {
                 return new Value.Array(dates);
             }
             if (i == RANGE_MAX) {
-                throw new NaiveFunctions.Refusal("too many dates");
+                throw new NaiveFunctions.TooLarge("too many dates");
             }
             Value date = shown(new Date(time, start.text), arguments, 4);
             if (date.equals(Value.MISSING)) {

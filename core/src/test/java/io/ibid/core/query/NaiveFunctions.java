@@ -41,8 +41,15 @@ final class NaiveFunctions {
     private NaiveFunctions() {}
 
     /** Something that is an error when it is evaluated; an engine need not come to it. */
-    static final class Refusal extends RuntimeException {
+    static class Refusal extends RuntimeException {
         Refusal(String what) {
+            super(what);
+        }
+    }
+
+    /** A function's result passes its limit. The reference evaluates every operand of AND and OR, and the engine may stop earlier. */
+    static final class TooLarge extends Refusal {
+        TooLarge(String what) {
             super(what);
         }
     }
@@ -245,7 +252,7 @@ final class NaiveFunctions {
             return Value.of(text);
         }
         if (length > 1 << 20) {
-            throw new Refusal("too long");
+            throw new TooLarge("too long");
         }
         int missing = (int) length - points.length;
         int[] padding = fill.repeat(missing).codePoints().limit(missing).toArray();
@@ -258,7 +265,7 @@ final class NaiveFunctions {
             return Value.MISSING;
         }
         if (!text.isEmpty() && times > 1 << 20) {
-            throw new Refusal("too long");
+            throw new TooLarge("too long");
         }
         return Value.of(text.isEmpty() ? "" : text.repeat((int) Math.max(0, times)));
     }
