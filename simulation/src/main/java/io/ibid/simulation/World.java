@@ -204,6 +204,9 @@ public final class World implements Cluster {
             }
             calm();
             time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
+            if (isAnythingStaged()) {
+                time.runUntil(time.nowUs() + plan.overtimeMs() * 1_000);
+            }
             secrets.check();
             if (schedule == null) {
                 seen.requireNobodyAccused();
@@ -229,6 +232,12 @@ public final class World implements Cluster {
                 trace.last(),
                 violation == null ? List.of() : syncState(),
                 violation);
+    }
+
+    private boolean isAnythingStaged() {
+        return peers.stream()
+                .map(SimulatedPeer::process)
+                .anyMatch(process -> process != null && process.stagedBytes() > 0);
     }
 
     private List<String> syncState() {

@@ -113,9 +113,14 @@ class WorldTest {
      * <p>1010061: a peer commits an INITIAL document, crashes before it publishes it, and later loses it with a restore. The oracle must notice both.
      *
      * <p>1010384: a document is evicted again while its first copy is in flight.
+     *
+     * <p>1011763: eight lanes ask about two documents at a time, on a slow disk.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794, 1_010_061, 1_010_384})
+    @ValueSource(
+            longs = {
+                1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794, 1_010_061, 1_010_384, 1_011_763
+            })
     @Tag("slow")
     void storms_with_tiny_thresholds_stay_fixed(long seed) {
         run(seed, seed, Climate.STORMY.tiny());

@@ -1,6 +1,7 @@
 package io.ibid.simulation.scenario;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.Machine;
@@ -40,6 +41,9 @@ public record WorldPlan(
 
     /** The time that the calm phase allows for reading and committing one page of a surplus offer. */
     private static final long OFFERED_PAGE_MS = 500;
+
+    /** The time for one HELD request, whose answers wait for the disk. */
+    private static final long HELD_REQUEST_MS = 500;
 
     /** A world in which everything happens that is planned. */
     public WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
@@ -127,6 +131,12 @@ public record WorldPlan(
         long restoreMs = restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
         long offeredPages = traffic.documents() / SyncThreshold.OFFERED_PAGE_DOCUMENTS.value();
         return traffic.calmMs() + restoreMs + offeredPages * OFFERED_PAGE_MS;
+    }
+
+    /** How much longer peers have if changes are still staged then. Each lane asks about every document by HELD, so tiny requests take longer. */
+    public long overtimeMs() {
+        long requestsPerLane = traffic.documents() / SyncThreshold.HELD_CANDIDATES.value();
+        return Limits.LANES * requestsPerLane * HELD_REQUEST_MS;
     }
 
     public ClusterOracle.Conditions conditions() {
