@@ -53,6 +53,9 @@ public final class Workload {
 
     /** One transaction of the peer. */
     public Proposal decide(int peer, Head head, WriteSettings settings) {
+        if (!mayWrite(peer)) {
+            return Change.NOTHING; // it has cancelled its last subscription while this write waited for the lock
+        }
         Transaction transaction = head.transaction(settings);
         if (random.nextInt(100) < traffic.evictPercent()) {
             DocumentKey key = key(peer);
