@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,34 @@ class DepartureTest extends SessionScene {
                 .install()) {
             ordersCloseBeforeANewSubscription(count);
         }
+    }
+
+    /** The wider subscription selects the closed orders, so they leave nothing when they are written. The link's credit holds up the scan. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT * FROM `orders`", "SELECT * FROM `orders` WHERE `orders`.`day` = 2"})
+    void they_are_updated_if_a_wider_subscription_is_cancelled_before_they_are_sent(String wider) {
+        lab = Lab.slow(200_000);
+        deviceHoldsOpenOrders(300);
+        lab.subscribe(device, wider);
+        lab.run(5_000);
+        SplittableRandom random = new SplittableRandom(1);
+        lab.write(
+                server,
+                t -> IntStream.range(0, 300).forEach(i -> {
+                    Lab.set(t, "orders", "o" + i, "open", 0);
+                    Lab.set(t, "orders", "o" + i, "receipt", noise(random));
+                }));
+
+        lab.unsubscribe(device, wider);
+        lab.run(30_000);
+
+        assertThat(openOrders(300)).isZero();
+    }
+
+    private static String noise(SplittableRandom random) {
+        byte[] bytes = new byte[4_000];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 
     /** The receiver answers the first HELD with a filter, which the sender applies to the remaining documents by itself. */

@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,9 @@ final class LaneSubscriptions {
     /** The collections that are reopened, until the next CUT. */
     private Set<String> reopened = Collections.emptySet();
 
+    /** The collections that have lost a subscription while the scan was behind, until the next CUT. */
+    private Set<String> narrowed = Collections.emptySet();
+
     // ---- membership
 
     void addAll(List<RemoteSubscription> added) {
@@ -59,12 +63,24 @@ final class LaneSubscriptions {
         index(List.copyOf(byId.values()));
     }
 
-    void removeAll(List<Long> ids) {
-        List<RemoteSubscription> kept = all.stream()
-                .filter(subscription -> !ids.contains(subscription.id()))
-                .toList();
-        if (kept.size() < all.size()) {
-            index(List.copyOf(kept));
+    /** Returns those of the subscriptions that the lane has carried. */
+    List<RemoteSubscription> removeAll(List<Long> ids) {
+        Map<Boolean, List<RemoteSubscription>> byRemoval =
+                all.stream().collect(Collectors.partitioningBy(subscription -> ids.contains(subscription.id())));
+        List<RemoteSubscription> removed = byRemoval.getOrDefault(true, List.of());
+        if (!removed.isEmpty()) {
+            index(List.copyOf(byRemoval.getOrDefault(false, List.of())));
+        }
+        return removed;
+    }
+
+    /** Until the next CUT, documents may have left the subscriptions that shared a collection with this removed one. */
+    void distrustDeparturesBeside(RemoteSubscription removed) {
+        SubscriptionQuery query = removed.query();
+        for (String collection : byCollection.keySet()) {
+            if (query == null || query.collection().equals(collection)) {
+                narrowed = with(narrowed, collection);
+            }
         }
     }
 
@@ -171,6 +187,7 @@ final class LaneSubscriptions {
 
     void onCut(long commit) {
         reopened = Collections.emptySet();
+        narrowed = Collections.emptySet();
         all.forEach(subscription -> subscription.onCut(commit));
     }
 
@@ -322,6 +339,9 @@ final class LaneSubscriptions {
 
     /** The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the wildcard. */
     long departuresUnknownAfter(String collection) {
+        if (narrowed.contains(collection)) {
+            return since(collection);
+        }
         long after = Long.MAX_VALUE;
         for (RemoteSubscription subscription : naming(collection)) {
             after = reopened.contains(collection) ? 0 : Math.min(after, subscription.departuresUnknownAfter());

@@ -127,6 +127,21 @@ final class SendLane {
         rewindTo(subscriptions.hasReopenedCollection() ? 0 : reconciledAt);
     }
 
+    /**
+     * Departures are tracked for the lane as a whole. A document that left one subscription while a removed one still selected it was not
+     * queued, so the scan must find it by HELD unless it has sent it already.
+     */
+    void removeSubscriptions(List<Long> ids, long head) {
+        boolean hasSentAll = commit >= head && document == null && !subscriptions.isIncomplete();
+        List<RemoteSubscription> removed = subscriptions.removeAll(ids);
+        if (!hasSentAll) {
+            removed.forEach(subscriptions::distrustDeparturesBeside);
+        }
+        if (removed.stream().anyMatch(RemoteSubscription::isReconciling)) {
+            rewindTo(subscriptions.since()); // the scan has left such documents to that reconciliation
+        }
+    }
+
     /** Applies until the next CUT. */
     void skipTombstonesBefore(long hour) {
         oldestTombstoneHour = hour;

@@ -121,8 +121,8 @@ final class SendLanes {
         stream.on(credit);
     }
 
-    void removeSubscriptions(List<Long> ids) {
-        all.forEach(lane -> lane.subscriptions().removeAll(ids));
+    void removeSubscriptions(List<Long> ids, long head) {
+        all.forEach(lane -> lane.removeSubscriptions(ids, head));
     }
 
     /** Records that the remote peer has evicted the document, and sends the document again if a subscription still selects it. */

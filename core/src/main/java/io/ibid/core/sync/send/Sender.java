@@ -139,7 +139,7 @@ public final class Sender {
     public void on(Message.Subs subs) {
         try (Published snapshot = host.published()) {
             subscriptions.revise(subs, snapshot);
-            lanes.removeSubscriptions(subs.removed());
+            lanes.removeSubscriptions(subs.removed(), snapshot.commitId());
             reconciliation.cancel(subs.removed());
             if (isResumed() && !subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
