@@ -119,12 +119,14 @@ class WorldTest {
      * <p>1011918: a peer cancels its last subscription while one of its writes waits. The workload must leave that write out.
      *
      * <p>1012918: a document leaves one subscription, and the other one that selects it is cancelled before it is sent.
+     *
+     * <p>1021532: a sync scope closes while an evicted copy is in flight to the server.
      */
     @ParameterizedTest
     @ValueSource(
             longs = {
                 1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794, 1_010_061, 1_010_384, 1_011_763,
-                1_011_918, 1_012_918
+                1_011_918, 1_012_918, 1_021_532
             })
     @Tag("slow")
     void storms_with_tiny_thresholds_stay_fixed(long seed) {

@@ -210,12 +210,11 @@ final class RetainedOffers {
         List<Entry> confirmed = new ArrayList<>();
         List<DocumentKey> lacking = new ArrayList<>();
         closed.forEach((key, offer) -> {
-            boolean isCopyToPeer = offer.step == Step.COPY && !remote.isServer();
             if (!deliveries.endsAt(remote.isServer(), key.collection())) {
-                if (isCopyToPeer) {
+                if (offer.step == Step.COPY) {
                     lacking.add(key);
                 }
-            } else if (!isCopyToPeer) {
+            } else if (offer.step != Step.COPY || remote.isServer()) {
                 confirmed.add(new Entry(offer.commit, key));
             } else if (!open.containsKey(key)) {
                 // An open offer may be of a newer copy. A NEED of that one must not pass for a refusal of this one.
