@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 class SqliteJudgeTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
     private static final int STATEMENTS = LONG ? 50_000 : 2_500;
-    /** One document in so many: SQLite takes its documents apart anew in each statement. */
+    /** One document in so many, since most statements read all of them. */
     private static final int SHARE = LONG ? 4 : 20;
 
     private static final double ROUNDING = 1e-9;
@@ -50,12 +50,12 @@ class SqliteJudgeTest {
         sqlite = DriverManager.getConnection("jdbc:sqlite::memory:");
         try (Statement setup = sqlite.createStatement()) {
             setup.execute("PRAGMA case_sensitive_like = ON");
-            setup.execute("CREATE TABLE features (id TEXT PRIMARY KEY, doc TEXT) WITHOUT ROWID");
+            setup.execute("CREATE TABLE features (id TEXT PRIMARY KEY, doc BLOB) WITHOUT ROWID");
             setup.execute("CREATE INDEX by_name ON features (json_extract(doc, '$.name'))");
         }
         List<Value> documents = new ArrayList<>();
         try (InputStream file = SqliteJudgeTest.class.getResourceAsStream("/io/ibid/cli/demo/web-features.jsonl.gz");
-                PreparedStatement insert = sqlite.prepareStatement("INSERT INTO features VALUES (?, ?)")) {
+                PreparedStatement insert = sqlite.prepareStatement("INSERT INTO features VALUES (?, jsonb(?))")) {
             assertThat(file).isNotNull();
             List<String> lines = new String(new GZIPInputStream(file).readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 public class JoinOracleTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 30_000;
+    /** Counting the coverage plans each statement again, so only the first rounds count. */
+    private static final int COUNTED_ROUNDS = 30_000;
+
     private static final int STATEMENTS_PER_STORE = 50;
     private static final List<String> VALUES = List.of(
             "1",
@@ -111,9 +114,11 @@ public class JoinOracleTest {
                 assertThat(actual).as(place).isEqualTo(answers.first());
             }
             rows += actual.size();
-            coverage.add(Parser.parse(statement.text()));
-            coverage.add(Planned.of(statement.text(), options, Value.Struct.EMPTY, Limits.of(0, 1 << 26))
-                    .plan(dql.store));
+            if (seed < COUNTED_ROUNDS) {
+                coverage.add(Parser.parse(statement.text()));
+                coverage.add(Planned.of(statement.text(), options, Value.Struct.EMPTY, Limits.of(0, 1 << 26))
+                        .plan(dql.store));
+            }
         }
     }
 

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 public class OracleTest {
     private static final int CASES = Boolean.getBoolean("ibid.long") ? 5_000_000 : 70_000;
+    /** Counting the coverage costs a third of a case, so only the first cases count. */
+    private static final int COUNTED_CASES = 70_000;
+
     private static final int LEAST = 100;
     /** What the parser's tree does not keep. */
     private static final List<String> SPELLINGS = List.of(
@@ -88,9 +91,11 @@ public class OracleTest {
             }
             answered++;
             rows += actual.size();
-            coverage.add(each.command());
-            coverage.add(each.plan());
-            each.writer().spellings().forEach(coverage::count);
+            if (answered <= COUNTED_CASES) {
+                coverage.add(each.command());
+                coverage.add(each.plan());
+                each.writer().spellings().forEach(coverage::count);
+            }
         }
         assertThat(answered).isGreaterThan(CASES * 9 / 10);
         assertThat(rows).isGreaterThan(CASES);
