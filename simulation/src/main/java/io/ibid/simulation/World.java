@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class World implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
+    private static final long QUIET_US = 5_000_000;
 
     private final WorldPlan plan;
     private final VirtualTime time = new VirtualTime();
@@ -71,6 +72,7 @@ public final class World implements Cluster {
     private final List<ObserverOracle> watching = new ArrayList<>();
     private boolean busy = true;
     private long commits;
+    private long lastCommitUs;
     private long steps;
 
     /**
@@ -203,10 +205,7 @@ public final class World implements Cluster {
                 schedule.play(new Stage(this, plan.ablation(), oracle, random.split()));
             }
             calm();
-            time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
-            if (isAnythingStaged()) {
-                time.runUntil(time.nowUs() + plan.overtimeMs() * 1_000);
-            }
+            runUntilQuiet();
             secrets.check();
             if (schedule == null) {
                 seen.requireNobodyAccused();
@@ -232,6 +231,15 @@ public final class World implements Cluster {
                 trace.last(),
                 violation == null ? List.of() : syncState(),
                 violation);
+    }
+
+    /** Anti-entropy may repair a document at any time, so the world does not end while it passes one on. The wait is bounded. */
+    private void runUntilQuiet() {
+        time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
+        long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
+        while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastCommitUs < QUIET_US)) {
+            time.runUntil(time.nowUs() + QUIET_US);
+        }
     }
 
     private boolean isAnythingStaged() {
@@ -346,6 +354,7 @@ public final class World implements Cluster {
 
     private void published(SimulatedPeer peer, Commit commit) {
         commits++;
+        lastCommitUs = time.nowUs();
         StringBuilder touched = new StringBuilder();
         for (Touch touch : commit.touched()) {
             touched.append(touch.evicted() ? " -" : " ").append(Oracle.name(touch.key()));

@@ -42,6 +42,8 @@ public record WorldPlan(
     /** The time that the calm phase allows for reading and committing one page of a surplus offer. */
     private static final long OFFERED_PAGE_MS = 500;
 
+    private static final long OVERTIME_MS = 15_000;
+
     /** The time for one HELD request, whose answers wait for the disk. */
     private static final long HELD_REQUEST_MS = 500;
 
@@ -133,10 +135,10 @@ public record WorldPlan(
         return traffic.calmMs() + restoreMs + offeredPages * OFFERED_PAGE_MS;
     }
 
-    /** How much longer peers have if changes are still staged then. Each lane asks about every document by HELD, so tiny requests take longer. */
+    /** How much longer peers have if they are not quiet then. Each lane asks about every document by HELD, so tiny requests take longer. */
     public long overtimeMs() {
         long requestsPerLane = traffic.documents() / SyncThreshold.HELD_CANDIDATES.value();
-        return Limits.LANES * requestsPerLane * HELD_REQUEST_MS;
+        return OVERTIME_MS + Limits.LANES * requestsPerLane * HELD_REQUEST_MS;
     }
 
     public ClusterOracle.Conditions conditions() {
