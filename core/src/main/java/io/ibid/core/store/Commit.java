@@ -33,6 +33,7 @@ public final class Commit implements AutoCloseable {
 
     private final SortedSet<String> collections;
     private final boolean evicts;
+    private final List<DocumentKey> behindReleasedCopy;
     private final List<DocumentKey> echoes;
     private final List<AttachmentId> newReferences;
 
@@ -45,6 +46,7 @@ public final class Commit implements AutoCloseable {
             @Nullable List<Touch> touched,
             SortedSet<String> collections,
             boolean evicts,
+            List<DocumentKey> behindReleasedCopy,
             List<DocumentKey> echoes,
             List<AttachmentId> newReferences) {
         this.id = id;
@@ -55,6 +57,7 @@ public final class Commit implements AutoCloseable {
         this.touched = touched;
         this.collections = Collections.unmodifiableSortedSet(collections);
         this.evicts = evicts;
+        this.behindReleasedCopy = behindReleasedCopy;
         this.echoes = echoes;
         this.newReferences = newReferences;
     }
@@ -88,9 +91,17 @@ public final class Commit implements AutoCloseable {
         return collections;
     }
 
-    /** Whether some of the touched documents were forgotten here. */
+    /** Whether documents were evicted, or retained copies were added or dropped. */
     public boolean evicts() {
         return evicts;
+    }
+
+    /**
+     * The documents that are older than their retained copy, which this commit has dropped. That happens when INITIAL inserts an evicted id
+     * again. They are not touched, but remote peers must hear of them as of evicted ones.
+     */
+    public List<DocumentKey> behindReleasedCopy() {
+        return behindReleasedCopy;
     }
 
     /** The documents that changed, each once. May be walked several times while the commit is open; a walk that stops early costs nothing. */

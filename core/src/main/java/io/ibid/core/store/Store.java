@@ -237,6 +237,7 @@ public final class Store implements AutoCloseable {
                 applied.touched(),
                 applied.collections(),
                 applied.evicts(),
+                applied.behindReleasedCopy(),
                 applied.echoes(),
                 applied.newReferences());
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param evictions how many entries the table of evicted documents has
  * @param evicts whether documents were forgotten
+ * @param behindReleasedCopy the documents that are older than their retained copy, which was dropped
  * @param touched null: to be read back from the change index
  */
 public record Applied(
@@ -27,5 +28,6 @@ public record Applied(
         @Nullable List<Touch> touched,
         SortedSet<String> collections,
         boolean evicts,
+        List<DocumentKey> behindReleasedCopy,
         List<DocumentKey> echoes,
         List<AttachmentId> newReferences) {}

@@ -60,6 +60,7 @@ public final class Apply {
     private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> echoes = new ArrayList<>();
+    private final List<DocumentKey> behindReleasedCopy = new ArrayList<>();
     private boolean evicts;
     private boolean hasWarned;
     private int staleCopies;
@@ -128,6 +129,7 @@ public final class Apply {
                 parts.isEmpty() && !isUnitForgotten ? touched : null,
                 tables.collections(),
                 evicts,
+                behindReleasedCopy,
                 echoes,
                 tables.newReferences());
     }
@@ -185,13 +187,7 @@ public final class Apply {
                 }
                 retain(evict);
             }
-            case Change.Release(DocumentKey key) -> {
-                if (retained.release(key) && base.record(key) == null) {
-                    ReferenceTrust.write(
-                            base, batch, key, References.of(retained.get(key)), Collections.emptySet(), true);
-                    evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
-                }
-            }
+            case Change.Release(DocumentKey key) -> release(collection, key);
             case Change.Write write -> {
                 retain(write.evicted());
                 Edited edited = write.edited();
@@ -209,6 +205,25 @@ public final class Apply {
                     merge(collection, write);
                 }
             }
+        }
+    }
+
+    /** Remote peers assume that we hold the copy that we sent them, so dropping it counts as another eviction. */
+    private void release(int collection, DocumentKey key) {
+        Record copy = retained.get(key);
+        if (copy == null) {
+            return;
+        }
+        retained.release(key);
+        Record record = base.record(key);
+        if (record == null) {
+            ReferenceTrust.write(base, batch, key, References.of(copy), Collections.emptySet(), true);
+            evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
+        } else if (record.vv().isAtMost(copy.vv()) && !copy.vv().isAtMost(record.vv())) {
+            // The merge of the two is the copy, so no remote peer sees a reason to send it back.
+            tables.noteEviction(collection, key.id());
+            behindReleasedCopy.add(key);
+            evicts = true;
         }
     }
 

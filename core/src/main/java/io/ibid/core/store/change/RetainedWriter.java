@@ -47,14 +47,13 @@ final class RetainedWriter {
         ReferenceTrust.retain(base, batch, now);
     }
 
-    /** Drops the document's copy, and returns whether there was one. */
-    boolean release(DocumentKey key) {
+    /** Drops the document's copy, if there is one. */
+    void release(DocumentKey key) {
         Record copy = before.get(key);
         if (copy != null) {
             batch.remove(RetainedKeys.copy(number(key), key.id()));
             replaced(key, copy, null);
         }
-        return copy != null;
     }
 
     private void replaced(DocumentKey key, @Nullable Record old, @Nullable Record now) {

@@ -194,6 +194,12 @@ final class TableWriter {
         put(collection, id, before, new Eviction(commit, stub));
     }
 
+    /** Lists a document that is stored as evicted at this commit, so that the next RESUME names it. */
+    void noteEviction(int collection, DocumentId id) {
+        Eviction before = base.eviction(collection, id);
+        put(collection, id, before, new Eviction(commit, Eviction.stubOf(before)));
+    }
+
     private void remove(int collection, Record record) {
         DocumentId id = record.id();
         batch.remove(Keys.document(collection, id));

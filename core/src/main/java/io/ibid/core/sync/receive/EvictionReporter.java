@@ -38,7 +38,7 @@ final class EvictionReporter {
 
     /** The documents that the commit has evicted, at most one more than may be unconfirmed. */
     static List<DocumentKey> evictedBy(Commit commit) {
-        List<DocumentKey> evicted = new ArrayList<>();
+        List<DocumentKey> evicted = new ArrayList<>(commit.behindReleasedCopy());
         for (Touch touch : commit.touched()) {
             if (touch.evicted()) {
                 evicted.add(touch.key());

@@ -222,36 +222,13 @@ final class RetainedOffers {
             }
         });
         closed.clear();
-        lacking.addAll(withOlderDocument(confirmed));
         deliveries.release(confirmed);
-        // The remote peer assumes that we hold what we sent it. The release of a copy without a document reports the
-        // eviction by itself.
+        // The remote peer assumes that we hold what we sent it. A release reports the eviction again by itself.
         if (!lacking.isEmpty()) {
             context.session().reportEvicted(lacking);
         }
         if (scan == Scan.RESTART_PENDING) {
             restart(false);
-        }
-    }
-
-    /**
-     * The copies whose id was inserted again with nothing that the copy lacks, as INITIAL does. The remote peer sends a merge back only if it
-     * differs from the last version that we sent, and that may be the copy.
-     */
-    private List<DocumentKey> withOlderDocument(List<Entry> copies) {
-        if (copies.isEmpty()) {
-            return List.of();
-        }
-        try (Published snapshot = context.host().published()) {
-            return copies.stream()
-                    .map(Entry::key)
-                    .filter(key -> {
-                        Record document = snapshot.record(key);
-                        Record copy =
-                                document == null ? null : snapshot.retained().get(key);
-                        return document != null && copy != null && document.vv().isAtMost(copy.vv());
-                    })
-                    .toList();
         }
     }
 }
