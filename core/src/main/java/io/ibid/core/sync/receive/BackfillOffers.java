@@ -114,6 +114,12 @@ final class BackfillOffers {
         return accepted == null ? null : accepted.backfill;
     }
 
+    /** The sender has answered RESUME before its first CUT. It never names an offer whose remaining queries the resume token covers. */
+    void discardUnanswered() {
+        offers.values().forEach(offer -> offer.backfill.discard());
+        offers = Collections.emptyMap();
+    }
+
     List<InterruptedBackfill> unanswered() {
         return offers.values().stream().map(Offer::backfill).toList();
     }

@@ -247,6 +247,7 @@ public final class Receiver {
         }
         requireReconciled(ReceiveLanes.LIVE);
         requireReconciled(cut.backfillLane());
+        offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
         unit.on(cut);
     }
