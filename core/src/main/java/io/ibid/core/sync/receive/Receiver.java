@@ -150,7 +150,7 @@ public final class Receiver {
                 context.registry().interrupted().take(context.sender()),
                 token,
                 backfill ->
-                        evicted.isEmpty() && (backfill.containsAll(wanted) || !tokens.isBehindOtherSenders(wanted)));
+                        evicted.isEmpty() && (backfill.containsAll(wanted) || !tokens.repeatsCompleteQuery(wanted)));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();
@@ -284,9 +284,9 @@ public final class Receiver {
         tokens.restrictTo(queries.keys(wanted));
         List<SubscriptionQuery> alreadySent = queries.alreadySent(wanted);
         // Defer new queries: their backfill could finish first, and show changes before those that they
-        // depend on in a query that another sender has completed.
+        // depend on in a query that was complete before.
         defersNewQueries = (phase != Phase.STREAMING || lanes.hasBackfill())
-                && tokens.isBehindOtherSenders(queries.keys(alreadySent));
+                && tokens.repeatsCompleteQuery(queries.keys(alreadySent));
         List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());
         if (!revisions.isEmpty()) {
             revisions.forEach(context.session()::send);

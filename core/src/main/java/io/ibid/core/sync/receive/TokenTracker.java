@@ -105,9 +105,11 @@ final class TokenTracker {
         return current != null && current.complete().contains(query);
     }
 
-    /** Whether this sender has completed nothing yet, while another one has completed one of these queries. */
-    boolean isBehindOtherSenders(SortedSet<QueryKey> queries) {
-        return !hasPosition() && !Collections.disjoint(context.registry().completeQueries(), queries);
+    /** Whether this sender starts from nothing, although one of these queries was complete before: by another sender, or by an invalidated token. */
+    boolean repeatsCompleteQuery(SortedSet<QueryKey> queries) {
+        return !hasPosition()
+                && !(Collections.disjoint(context.registry().completeQueries(), queries)
+                        && Collections.disjoint(savedQueries, queries));
     }
 
     /** The queries of the progressive backfill that the token records. */
