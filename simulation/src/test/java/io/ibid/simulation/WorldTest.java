@@ -129,12 +129,14 @@ class WorldTest {
      * <p>1045975: an interrupted backfill stayed staged for the whole session, because only complete queries were left of it.
      *
      * <p>1049903: many evictions invalidate a resume token, and a new subscription overtook the repeated backfill.
+     *
+     * <p>1056731: a progressive backfill dropped a departure, and then the live lane brought the version before it.
      */
     @ParameterizedTest
     @ValueSource(
             longs = {
                 1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794, 1_010_061, 1_010_384, 1_011_763,
-                1_011_918, 1_012_918, 1_021_532, 1_036_640, 1_040_766, 1_045_975, 1_049_903
+                1_011_918, 1_012_918, 1_021_532, 1_036_640, 1_040_766, 1_045_975, 1_049_903, 1_056_731
             })
     @Tag("slow")
     void storms_with_tiny_thresholds_stay_fixed(long seed) {

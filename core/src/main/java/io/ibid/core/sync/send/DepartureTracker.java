@@ -85,11 +85,23 @@ final class DepartureTracker {
                 boolean wasSelected = lane.subscriptions().selects(collection, before);
                 boolean isSelected = lane.subscriptions().selects(collection, after);
                 if (wasSelected && !isSelected && !context.isAblated(Ablation.Switch.NODEPART)) {
-                    lane.enqueueRepair(key);
+                    enqueueDeparture(lane, key);
                 } else if (isSelected && !wasSelected) {
                     lane.noteArrival(key);
                 }
             }
+        }
+    }
+
+    /**
+     * The live lane carries repairs for the subscriptions of all lanes. A progressive backfill is applied before them, and drops the departure of
+     * a document that is not there yet. So the departure must follow such a repair on the live lane too.
+     */
+    private void enqueueDeparture(SendLane lane, DocumentKey key) {
+        lane.enqueueRepair(key);
+        SendLane live = lanes.live();
+        if (lane != live && live.mayHaveSentQueued(key)) {
+            live.enqueueRepair(key);
         }
     }
 

@@ -200,6 +200,11 @@ final class SendLane {
         queue().noteArrival(key);
     }
 
+    /** Whether the lane may have sent the document from its queue since the last CUT. */
+    boolean mayHaveSentQueued(DocumentKey key) {
+        return queue != null && queue.mayHaveSent(key);
+    }
+
     /** Whether so many stale documents are queued that they must be sent before more departures are looked for. */
     boolean hasFullQueue() {
         return queue != null && queue.isFull();

@@ -99,6 +99,11 @@ final class SendQueue {
         return sentAt != null && sentAt == commit;
     }
 
+    /** Whether any version was sent. True for all documents once there are too many to track. */
+    boolean mayHaveSent(DocumentKey key) {
+        return sent.containsKey(key) || SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(sent.size());
+    }
+
     void clearSent() {
         sent.clear();
     }
