@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +121,33 @@ class LanesTest extends SessionScene {
         assertThat(stateOf(BIKES)).isEqualTo("syncing");
         lab.run(5_000);
         assertThat(stateOf(BIKES)).isEqualTo("complete");
+    }
+
+    @Test
+    void a_small_query_waits_for_one_that_was_complete_before_the_token_was_dropped() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 10).install()) {
+            slowly();
+            connect();
+            insertBikes(4_000);
+            lab.write(server, t -> Lab.insert(t, "boats", "b", "x", 1));
+            lab.subscribe(device, BIKES);
+            lab.run(5_000);
+            Lab.process(device).database().sync().disconnect(server.address());
+            lab.run(100);
+            lab.write(device, t -> IntStream.range(0, 4_000).forEach(i -> Lab.evict(t, "bikes", "b" + i)));
+            Lab.process(device).database().sync().connect(server.address());
+            lab.run(300);
+
+            lab.subscribe(device, BOATS);
+            lab.run(300);
+
+            assertThat(has(device, "bikes", "b0", "text")).isFalse();
+            assertThat(has(device, "boats", "b", "x")).isFalse();
+            lab.run(10_000);
+            assertThat(has(device, "bikes", "b0", "text")).isTrue();
+            assertThat(has(device, "boats", "b", "x")).isTrue();
+        }
     }
 
     @Test

@@ -129,6 +129,33 @@ class RetainedDocumentsTest {
     }
 
     @Test
+    void dropping_a_copy_that_is_newer_than_its_document_is_stored_as_an_eviction() {
+        insertInitial("{\"_id\":\"a\",\"status\":\"OPEN\"}");
+        store.upsert("{\"_id\":\"a\",\"status\":\"PAID\"}");
+        store.evict("a");
+        long inserted = insertInitial("{\"_id\":\"a\",\"status\":\"OPEN\"}");
+        assertThat(evictedAfter(inserted)).isEmpty();
+
+        release(retained());
+
+        assertThat(evictedAfter(inserted)).containsExactly(key("a"));
+        assertThat(store.read("a")).isEqualTo("{\"_id\":\"a\",\"status\":\"OPEN\"}");
+        assertThat(store.check()).isEmpty();
+        store.evict("a");
+        assertThat(store.check()).isEmpty();
+    }
+
+    private long insertInitial(String json) {
+        return store.transact(tx -> tx.insert(CARS, struct(json), Typing.FLEXIBLE, Target.Conflict.FAIL, true));
+    }
+
+    private List<DocumentKey> evictedAfter(long commit) {
+        try (Published now = store.store.published()) {
+            return now.evictedAfter(commit, Integer.MAX_VALUE);
+        }
+    }
+
+    @Test
     void at_the_limit_an_eviction_is_refused_and_a_rolled_back_one_takes_no_room() {
         retainAtMost(2);
         List.of("a", "b", "c").forEach(id -> store.upsert("{\"_id\":\"" + id + "\"}"));
