@@ -149,7 +149,9 @@ class PromptTest {
     @Test
     void ctrl_c_throws_away_what_was_typed() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
-            typist.type("SELECT * FORM cars" + CTRL_C, "\nibid> ");
+            // A terminal turns Ctrl-C into a signal, which overtakes keys that the shell has not read yet.
+            typist.type("SELECT * FORM cars", "ibid> SELECT * FORM cars");
+            typist.type(CTRL_C, "\nibid> ");
             typist.type(CTRL_C, "Press Ctrl-D to exit.");
             typist.press(".quit\r");
             typist.awaitEnd();
