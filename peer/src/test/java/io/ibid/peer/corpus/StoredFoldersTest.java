@@ -50,7 +50,7 @@ class StoredFoldersTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed"})
+    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed", "0.2.0-closed", "0.2.0-killed"})
     void a_device_and_its_server_open_whole_and_sync_what_they_wrote_while_apart(String name) throws IOException {
         unzip(name);
         DatabaseOptions serverOptions = DatabaseOptions.server(folder.resolve(SERVER), DATABASE);
@@ -81,7 +81,7 @@ class StoredFoldersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed"})
+    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed", "0.2.0-closed", "0.2.0-killed"})
     void the_folders_of_a_release_pass_the_check_as_they_are(String name) throws IOException {
         unzip(name);
         assertThat(Inspection.run(deviceOptions())).isEmpty();

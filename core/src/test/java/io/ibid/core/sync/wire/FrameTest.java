@@ -91,6 +91,19 @@ class FrameTest {
         }
     }
 
+    /** REFUSED, and SET_ASIDE with and without a reason, as that release has written them. */
+    @Test
+    void the_bytes_of_the_messages_that_release_0_2_0_added_are_unchanged() {
+        for (String recorded : List.of(
+                "0010811601000104636172730463666172020000000000000000",
+                "0010820d01020104636172730463666172",
+                "0010820c000104636172730463666172")) {
+            FrameWriter writer = greeting();
+            read(greeted(), HexFormat.of().parseHex(recorded)).forEach(writer::add);
+            assertThat(HexFormat.of().formatHex(writer.take())).isEqualTo(recorded);
+        }
+    }
+
     @Test
     void entries_survive_whatever_frames_and_lanes_carry_them() {
         for (int seed = 0; seed < 40; seed++) {

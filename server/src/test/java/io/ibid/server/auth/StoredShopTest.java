@@ -1,0 +1,135 @@
+package io.ibid.server.auth;
+
+import static io.ibid.core.threshold.SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS;
+import static io.ibid.server.auth.ShopFixture.PRODUCTS;
+import static io.ibid.server.auth.ShopFixture.SERVER;
+import static io.ibid.server.auth.ShopFixture.TILL;
+import static io.ibid.server.auth.ShopFixture.await;
+import static io.ibid.server.auth.ShopFixture.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.Ditto;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.server.RealServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A till that release 0.2.0 has left with unfinished work, which later versions must finish. {@link ShopFixture} has made the folders. An
+ * unpacked folder is a copy, so the store treats it as restored from a backup.
+ */
+@Tag("slow")
+@Timeout(120)
+final class StoredShopTest {
+    private static final String REFUSED = "SELECT document_id FROM system:sync_degradations ORDER BY document_id";
+    private static final String RETAINED = "SELECT _id, documents FROM system:unsynced_evictions";
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void unzip() throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(
+                Objects.requireNonNull(StoredShopTest.class.getResourceAsStream("folders/0.2.0.zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = folder.resolve(entry.getName()).normalize();
+                assertThat(file.startsWith(folder)).isTrue();
+                if (!entry.isDirectory()) {
+                    Files.createDirectories(file.getParent());
+                    Files.copy(zip, file);
+                }
+            }
+        }
+    }
+
+    @Test
+    void the_till_is_logged_in_and_lists_its_unfinished_work() throws IOException {
+        assertFoldersPassTheCheck();
+        try (Ditto till = ShopFixture.till(folder, recordedUrl())) {
+            assertThat(till.getAuth().getStatus().getUserId()).isEqualTo("ann");
+            assertThat(rows(till, REFUSED)).containsExactly("{\"document_id\":\"pie\"}", "{\"document_id\":\"tea\"}");
+            assertThat(rows(till, RETAINED)).containsExactly("{\"_id\":\"orders\",\"documents\":1}");
+            assertThat(rows(till, "SELECT _id FROM orders")).containsExactly("{\"_id\":\"visible\"}");
+            assertThat(rows(till, "SELECT _id FROM products")).hasSize(160);
+        }
+    }
+
+    @Test
+    void the_stored_login_delivers_the_orders_and_a_wider_one_the_refused_changes() throws IOException {
+        // The copied server has a new store id, so the till first waits for the sender of its backfill to return.
+        try (Tuning.Scope scope =
+                        Tuning.production().with(PROGRESSIVE_SYNC_WAIT_MS, 500).install();
+                FakeProvider provider = ShopFixture.provider("orders", "menu");
+                RealServer server = ShopFixture.server(folder, provider);
+                Ditto till = tillOf(server)) {
+            till.sync.registerSubscription("SELECT * FROM menu");
+            till.sync.registerSubscription("SELECT * FROM products");
+            till.sync.start();
+
+            await(() -> rows(till, "SELECT _id FROM products").size() == PRODUCTS);
+            await(() -> rows(server, "SELECT _id FROM orders").size() == 2
+                    && rows(till, RETAINED).isEmpty());
+            assertPhotoArrives(server, "visible");
+            assertThat(provider.requests).isEmpty();
+            assertThat(rows(server, "SELECT price FROM menu ORDER BY _id"))
+                    .containsExactly("{\"price\":4}", "{\"price\":2}");
+
+            ShopFixture.logIn(till);
+            await(() -> rows(server, "SELECT price FROM menu").equals(List.of("{\"price\":1}"))
+                    && rows(till, REFUSED).isEmpty());
+        }
+        assertFoldersPassTheCheck();
+    }
+
+    private String recordedUrl() throws IOException {
+        return Files.readString(folder.resolve(ShopFixture.URL));
+    }
+
+    /** A login is stored by its server's address, and the recorded port may be taken. */
+    private Ditto tillOf(RealServer server) throws IOException {
+        Path logins = folder.resolve(TILL).resolve("ditto_auth/logins");
+        String url = ShopFixture.url(server);
+        Files.writeString(
+                logins, Files.readString(logins).replace(recordedUrl().replace("http", ""), url.replace("http", "")));
+        return ShopFixture.till(folder, url);
+    }
+
+    private static void assertPhotoArrives(RealServer server, String order) {
+        String query = "SELECT photo FROM COLLECTION orders (photo ATTACHMENT) WHERE _id = '" + order + "'";
+        Value.Struct row = (Value.Struct) Json.parse(rows(server, query).getFirst());
+        AttachmentId id = AttachmentId.parse(((Value.Text) ((Value.Struct) row.get("photo")).get("id")).value());
+        byte[] expected = ShopFixture.photoOf(order);
+        await(() -> {
+            Optional<HeldContent> found = server.database.attachments().find(id);
+            found.ifPresent(HeldContent::close);
+            return found.isPresent();
+        });
+        try (HeldContent photo = server.database.attachments().find(id).orElseThrow()) {
+            assertThat(photo.read(0, expected.length)).isEqualTo(expected);
+        }
+    }
+
+    private void assertFoldersPassTheCheck() {
+        assertThat(Inspection.run(DatabaseOptions.peer(folder.resolve(TILL), "demo")))
+                .isEmpty();
+        assertThat(Inspection.run(DatabaseOptions.server(folder.resolve(SERVER).resolve("demo"), "demo")))
+                .isEmpty();
+    }
+}
