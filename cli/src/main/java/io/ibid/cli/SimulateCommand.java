@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 final class SimulateCommand implements Callable<Integer> {
-    /** Histories of a single document before each world: they show what is wrong although all agree on it. */
+    /** Histories of a single document before each world. Storms have none, since they would repeat those of the same seeds without a storm. */
     private static final int HISTORIES = 50;
 
     private static final Pattern RANGE = Pattern.compile("(-?\\d{1,18})\\.\\.(-?\\d{1,18})");
@@ -158,7 +158,7 @@ final class SimulateCommand implements Callable<Integer> {
     private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
         PrintWriter out = spec.commandLine().getOut();
         TreeSet<String> messages = new TreeSet<>();
-        Worlds.run(range[0], range[1], climate(peersOfEach, ablation), HISTORIES, report -> {
+        Worlds.run(range[0], range[1], climate(peersOfEach, ablation), isStormy ? 0 : HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
                 report.syncState().forEach(out::println);

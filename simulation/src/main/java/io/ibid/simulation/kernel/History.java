@@ -127,10 +127,10 @@ final class History {
         }
     }
 
-    /** Lets everybody talk to everybody until nothing is left to say. */
+    /** Every replica pulls from every other one twice: the first round must bring everything, and the second must change nothing. */
     void settle() {
         packets.forEach(packet -> replicas.get(random.nextInt(replicas.size())).receive(packet));
-        for (int round = 0; round < 4; round++) {
+        for (int round = 0; round < 2; round++) {
             List<Replica[]> pairs = new ArrayList<>();
             replicas.forEach(a -> replicas.forEach(b -> pairs.add(new Replica[] {a, b})));
             Collections.shuffle(pairs, random);
