@@ -38,9 +38,6 @@ class SecretsTest {
     /** @param entitled the devices that may have seen it */
     private record Secret(String text, String shop, Set<SimulatedPeer> entitled) {}
 
-    /** A login for the shop, and the id of the revocation that ended it. */
-    private record Revoked(String shop, String revocation) {}
-
     private SplittableRandom random = new SplittableRandom(0);
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;
@@ -49,7 +46,6 @@ class SecretsTest {
     /** The shop of each device that has a valid login. */
     private final Map<SimulatedPeer, String> shopOf = new LinkedHashMap<>();
 
-    private final Map<SimulatedPeer, Revoked> revoked = new LinkedHashMap<>();
     private final List<Secret> secrets = new ArrayList<>();
     private final List<String> ids = new ArrayList<>();
 
@@ -94,17 +90,7 @@ class SecretsTest {
             case 2 -> {
                 shops.revoke(device);
                 lab.run(SETTLE_MS);
-                String shop = shopOf.remove(device);
-                if (shop != null) {
-                    revoked.put(
-                            device,
-                            new Revoked(
-                                    shop,
-                                    Shops.revocations(shops.server)
-                                            .list()
-                                            .getLast()
-                                            .id()));
-                }
+                shopOf.remove(device);
             }
             case 3 -> lab.network.resetOne();
             case 4 -> {
@@ -118,17 +104,9 @@ class SecretsTest {
 
     private void logIn(SimulatedPeer device, long expiresAtMs) {
         String shop = pick(SHOPS);
-        shops.logIn(device, Shops.of(shop), expiresAtMs);
+        shops.logInAtServer(device, Shops.of(shop), expiresAtMs);
         shopOf.put(device, shop);
         entitle(device, shop);
-        revoked.remove(device);
-        // A device that was cut off has missed revocations. It serves those logins until it hears of them.
-        revoked.forEach((other, login) -> {
-            if (Shops.revocations(device).list().stream()
-                    .noneMatch(known -> known.id().equals(login.revocation))) {
-                entitle(other, login.shop);
-            }
-        });
         lab.run(SETTLE_MS);
     }
 

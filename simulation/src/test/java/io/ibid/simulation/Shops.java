@@ -74,6 +74,16 @@ final class Shops {
         logIn(device, permissions, Grant.NEVER);
     }
 
+    /** As {@link #logIn}, but the device first stores the revocations that the server's response carries. */
+    void logInAtServer(SimulatedPeer device, Permissions permissions, long expiresAtMs) {
+        revocations(device)
+                .addFromLogin(
+                        revocations(server).forLogin(Long.MAX_VALUE),
+                        SimulatedAuthority.KEY,
+                        () -> logIn(device, permissions, expiresAtMs));
+        lab.run(100);
+    }
+
     /** The user is named like the device's address. Like a transport, closes the links that showed the earlier login. */
     void logIn(SimulatedPeer device, Permissions permissions, long expiresAtMs) {
         device.logIn(new Grant(device.address(), permissions, Value.Struct.EMPTY, false, wallMs(), expiresAtMs));

@@ -13,6 +13,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -112,6 +113,51 @@ public final class Revocations implements SideChannel, SystemCollection {
         addAll(List.of(revocation), null, done);
     }
 
+    /**
+     * Any thread. The encodings that the response to a login carries: the newest revocations first, as many as fit.
+     *
+     * @param bytesMax the size that the device has asked for
+     */
+    public List<byte[]> forLogin(long bytesMax) {
+        List<byte[]> encodings = new ArrayList<>();
+        long total = 0;
+        for (Revocation revocation : list().reversed()) {
+            byte[] encoded = revocation.encode();
+            total += encoded.length;
+            if (LoginThreshold.LOGIN_REVOCATIONS_BYTES.isExceededBy(total) || total > bytesMax) {
+                break;
+            }
+            encodings.add(encoded);
+        }
+        return encodings;
+    }
+
+    /**
+     * Adds the revocations that a login has brought, before that login applies.
+     *
+     * @param authority the authority of the new login
+     * @param done called once those that the authority has signed are in effect, and their write has ended
+     */
+    public void addFromLogin(List<byte[]> encodings, PeerKey authority, Runnable done) {
+        List<Revocation> genuine = new ArrayList<>();
+        env.offload().run(() -> collectGenuine(encodings, List.of(authority), genuine), invalid -> {
+            if (invalid != null) {
+                // The session with the server meets the same revocation, and shows it as the last error.
+                log.debug("Skipped a revocation in the response to the login: {}", invalid.getMessage());
+            }
+            if (genuine.isEmpty()) {
+                done.run();
+                return;
+            }
+            addAll(genuine, null, failure -> {
+                if (failure != null) {
+                    log.error("A revocation that the login has brought was not stored: {}", failure.getMessage());
+                }
+                done.run();
+            });
+        });
+    }
+
     private void addAll(
             List<Revocation> revocations, @Nullable RevocationPeer source, Consumer<@Nullable Throwable> done) {
         List<Revocation> added = new ArrayList<>();
@@ -185,6 +231,11 @@ public final class Revocations implements SideChannel, SystemCollection {
             digest = Sha256.digest().digest(ids());
         }
         return digest;
+    }
+
+    /** Any thread. The {@link #digest} in hex, by which a device tells its server at a login that it lacks nothing. */
+    public String digestText() {
+        return HexFormat.of().formatHex(Sha256.digest().digest(ids()));
     }
 
     /** All ids in ascending order, as bytes. */

@@ -6,6 +6,8 @@ public enum LoginThreshold implements Threshold {
     PERMISSIONS_BYTES(Range.limit(64 << 10)),
     /** Size of one encoded revocation. */
     REVOCATION_BYTES(Range.limit(8 << 10)),
+    /** Size of the encoded revocations in the response to one login. Older ones follow in the session. */
+    LOGIN_REVOCATIONS_BYTES(Range.limit(256 << 10)),
     /** Used challenges that are remembered until they expire; beyond it the oldest is dropped. */
     LOGIN_USED_CHALLENGES(Range.limit(100_000)),
     /** Size of a database's device tokens that are kept after an HTTP request, so that the next one need not verify them again. */

@@ -4,8 +4,10 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
@@ -19,12 +21,15 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.Signature;
 import java.security.cert.CertificateException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +44,10 @@ final class LoginClient {
     private final String databaseId;
     private final KeyPair device;
     private final String peerKey;
+    private volatile @Nullable RevocationStore revocations;
+
+    /** After a response has timed out, the next login asks for few revocations, so that their size cannot keep a slow link from logging in. */
+    private volatile boolean hasTimedOut;
 
     LoginClient(WebClient client, String databaseId, KeyPair device, String peerKey) {
         this.client = client;
@@ -47,23 +56,81 @@ final class LoginClient {
         this.peerKey = peerKey;
     }
 
-    /** See {@link Logins#login}. */
-    Login login(ServerAddress server, String provider, String token) throws IOException {
+    void keepRevocationsIn(RevocationStore store) {
+        revocations = store;
+    }
+
+    /**
+     * See {@link Logins#login}. Returns once the revocations in the response are stored.
+     *
+     * @param isObeyed whether the revocations of an authority apply to this device
+     */
+    Login login(ServerAddress server, String provider, String token, Predicate<PeerKey> isObeyed) throws IOException {
         server.requireSafe();
         String challenge =
                 text(send(client.newRequest(server.http("/auth/cert")).build()), "challenge");
-        Value.Struct request = Value.Struct.builder(6)
+        Value.Struct.Builder request = Value.Struct.builder()
                 .put("databaseID", Value.of(databaseId))
                 .put("provider", Value.of(provider))
                 .put("token", Value.of(token))
                 .put("challenge", Value.of(challenge))
                 .put("signature", Value.of(sign(challenge)))
-                .put("peerKey", Value.of(peerKey))
-                .build();
+                .put("peerKey", Value.of(peerKey));
+        RevocationStore store = revocations;
+        if (store != null) {
+            request.put("revocationsDigest", Value.of(store.digest()));
+            if (!hasTimedOut) {
+                request.put("revocationsBytes", Value.of(LoginThreshold.LOGIN_REVOCATIONS_BYTES.value()));
+            }
+        }
         Value.Struct response = send(client.newRequest(server.http("/auth/login"))
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(Json.write(request)))
+                .POST(HttpRequest.BodyPublishers.ofString(Json.write(request.build())))
                 .build());
+        hasTimedOut = false;
+        Login login = read(response, provider, token);
+        PeerCredential credential = login.peerCredential();
+        if (store != null && credential != null && isObeyed.test(credential.authorityKey())) {
+            storeRevocations(response, credential.authorityKey(), store);
+        }
+        return login;
+    }
+
+    /** The servers of earlier releases send none. */
+    private static void storeRevocations(Value.Struct response, PeerKey authority, RevocationStore store)
+            throws IOException {
+        if (!(response.get("revocations") instanceof Value.Array(List<Value> texts)) || texts.isEmpty()) {
+            return;
+        }
+        List<byte[]> encodings = new ArrayList<>();
+        for (Value text : texts) {
+            encodings.add(base64(text));
+        }
+        try {
+            store.add(encodings, authority).get(LOGIN_RESPONSE_MS.value(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            throw new IOException(
+                    "the revocations that the login has brought were not stored within " + LOGIN_RESPONSE_MS.value()
+                            + " ms; a transaction may be holding the write lock",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while logging in", e);
+        }
+    }
+
+    private static byte[] base64(Value revocation) throws IOException {
+        try {
+            if (revocation instanceof Value.Text(String text)) {
+                return Base64.getDecoder().decode(text);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the response to the login has a revocation that is not base64", e);
+        }
+        throw new IOException("the response to the login has a revocation that is not a string");
+    }
+
+    private Login read(Value.Struct response, String provider, String token) throws IOException {
         long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
         long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
         try {
@@ -126,6 +193,7 @@ final class LoginClient {
             return exchange.get(LOGIN_RESPONSE_MS.startTimer(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             LOGIN_RESPONSE_MS.expired();
+            hasTimedOut = true;
             throw new ConnectionException(
                     Kind.NO_RESPONSE,
                     "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");

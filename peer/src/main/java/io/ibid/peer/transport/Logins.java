@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
@@ -112,6 +113,11 @@ public final class Logins {
     /** From now on logins are remembered there, and those of an earlier process are good again. */
     public void keepIn(LoginStore store) {
         logins.keepIn(store);
+    }
+
+    /** From now on the revocations that a login brings are stored there, before its certificate is used. */
+    public void keepRevocationsIn(RevocationStore store) {
+        client.keepRevocationsIn(store);
     }
 
     /**
@@ -350,7 +356,7 @@ public final class Logins {
             account.running++;
         });
         try {
-            Login login = client.login(server, provider, token);
+            Login login = client.login(server, provider, token, authority -> obeys(account, authority));
             change(() -> recordSuccess(account, login));
             return login;
         } catch (IbidException refused) {
@@ -364,6 +370,14 @@ public final class Logins {
         } finally {
             update(() -> account.running--);
         }
+    }
+
+    /** A device obeys the revocations of the authority that identifies it, and not those of a further server. */
+    private boolean obeys(Account account, PeerKey authority) {
+        Identity identity = identity();
+        PeerCredential present = identity.isValid() ? identity.credential() : null;
+        return !account.isGuest
+                && (present == null || present.authorityKey().equals(authority) || !hasServerBesides(account.server));
     }
 
     private void recordSuccess(Account account, Login login) {

@@ -11,6 +11,7 @@ import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.revocation.Revocations;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.CertificateAuthority;
@@ -22,6 +23,7 @@ import io.ibid.server.routing.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +79,25 @@ public final class DeviceCredentials {
         }
     }
 
+    /**
+     * Which revocations a device wants with its login.
+     *
+     * @param digest of those that it has; empty if it has not said
+     */
+    record WantedRevocations(String digest, long bytesMax) {
+        /** Holds the largest revocation, and takes a slow link only seconds. */
+        private static final long DEFAULT_BYTES = 8 << 10;
+
+        static WantedRevocations of(Value.Struct login) {
+            return new WantedRevocations(
+                    login.get("revocationsDigest") instanceof Value.Text(String digest) ? digest : "",
+                    login.get("revocationsBytes") instanceof Value.Int(long bytes) ? bytes : DEFAULT_BYTES);
+        }
+    }
+
     /** Asks the provider, and returns the response to the login. */
-    Value.Struct logIn(PeerKey device, String provider, String token, Headers request) throws LoginException {
+    Value.Struct logIn(PeerKey device, String provider, String token, WantedRevocations wanted, Headers request)
+            throws LoginException {
         String refusal = database.sync().whyLoginsAreRefused();
         if (refusal != null) {
             throw LoginException.rejected(refusal);
@@ -109,12 +128,23 @@ public final class DeviceCredentials {
             } catch (IbidException e) {
                 throw LoginException.unavailable(String.valueOf(e.getMessage()));
             }
+            response.put("revocations", revocationsFor(wanted));
             if (isDevelopment && database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY) == null) {
                 database.localState().put(NAMESPACE, DEVELOPMENT_ENTRY, Value.of(developmentFingerprint));
             }
         }
         String jwt = tokens.sign(new Token(device.toString(), grant, isDevelopment ? developmentFingerprint : null));
         return response.put("jwt", Value.of(jwt)).build();
+    }
+
+    private Value revocationsFor(WantedRevocations wanted) {
+        Revocations revocations = database.revocations();
+        if (revocations.digestText().equals(wanted.digest())) {
+            return Value.Array.EMPTY;
+        }
+        return new Value.Array(revocations.forLogin(wanted.bytesMax()).stream()
+                .<Value>map(encoded -> Value.of(Base64.getEncoder().encodeToString(encoded)))
+                .toList());
     }
 
     /** Verifies the credential in the HELLO of one WebSocket. */

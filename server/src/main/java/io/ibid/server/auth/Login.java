@@ -102,6 +102,7 @@ public final class Login {
                             device,
                             text(body, "provider"),
                             text(body, "token"),
+                            DeviceCredentials.WantedRevocations.of(body),
                             exchange.request().headers());
             rejections.reset(client);
             send(exchange, 200, response);

@@ -962,6 +962,8 @@ components:
         challenge: {type: string}
         signature: {type: string, description: "The challenge, signed with the device's key: ECDSA over SHA-256, DER, base64url without padding."}
         peerKey: {type: string}
+        revocationsDigest: {type: string, description: 'The SHA-256 of the ids of the revocations that the device has, in ascending order, as hex.'}
+        revocationsBytes: {type: integer, format: int64, description: 'The most bytes of revocations that the device wants: 8 KiB by default, and at most 256 KiB.'}
     LoginResponse:
       type: object
       required: [jwt, userID, expirationSeconds, permissions, caCertificates, requiresCredentials]
@@ -974,6 +976,7 @@ components:
         certificate: {type: string, description: 'The credential for other devices, as PEM. A peer issues none.'}
         grant: {type: string, format: byte, description: The identity and permissions that belong to the certificate.}
         caCertificates: {type: array, items: {type: string}, description: 'The authorities that the device should trust, as PEM.'}
+        revocations: {type: array, items: {type: string, format: byte}, description: 'The signed revocations, newest first. Empty if `revocationsDigest` matches.'}
         requiresCredentials: {type: boolean, description: 'Whether the server has a provider, so that no peer may sync without a credential.'}
     LoginFailure:
       type: object

@@ -234,7 +234,8 @@ final class LoginTest {
                     .hasMessageContaining("another device");
 
             DeviceCredentials exposed = credentials(server.database, null, false);
-            assertThatThrownBy(() -> exposed.logIn(device.peerKey, DEVELOPMENT, "any", DIRECT))
+            assertThatThrownBy(() -> exposed.logIn(
+                            device.peerKey, DEVELOPMENT, "any", new DeviceCredentials.WantedRevocations("", 0), DIRECT))
                     .hasMessageContainingAll("beyond loopback", "--dev-token");
             assertThatThrownBy(() -> hello(exposed, DIRECT, device.peerKey, jwt))
                     .hasMessageContaining("--dev-token");

@@ -17,6 +17,8 @@ import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
@@ -39,6 +41,7 @@ final class LoginThresholdTest {
         keysOutliveAnOutageForAWhile();
         usedChallengesAndVerifiedTokensAreBounded();
         permissionsAndRevocationsAreBounded();
+        aLoginBringsTheNewestRevocations();
         assertThat(coverage.gaps(LoginThreshold.values())).isEmpty();
     }
 
@@ -143,5 +146,25 @@ final class LoginThresholdTest {
 
     private static Revocation revocationWithReason(String reason) {
         return Revocation.create("true", Value.Struct.EMPTY, reason, 1, signed -> new byte[Signatures.BYTES]);
+    }
+
+    private void aLoginBringsTheNewestRevocations() {
+        try (Tuning.Scope scope = production
+                        .with(LoginThreshold.LOGIN_REVOCATIONS_BYTES, 2_500)
+                        .install();
+                OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            for (int createdAtMs = 1; createdAtMs <= 3; createdAtMs++) {
+                database.revoke(Revocation.create(
+                        "true",
+                        Value.Struct.EMPTY,
+                        "x".repeat(1_000),
+                        createdAtMs,
+                        signed -> new byte[Signatures.BYTES]));
+            }
+            assertThat(database.revocations().forLogin(Long.MAX_VALUE))
+                    .extracting(encoded -> Revocation.decode(encoded).createdAtMs())
+                    .containsExactly(3L, 2L);
+            assertThat(database.revocations().forLogin(2_000)).hasSize(1);
+        }
     }
 }

@@ -97,6 +97,7 @@ public final class SyncControl {
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
                 .orElseThrow();
+        transport.logins().keepRevocationsIn(new DatabaseRevocations(database.revocations(), loop));
         transport.whenCredentialChanges(this::publishCredential);
         transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }
