@@ -104,6 +104,24 @@ record PeerStatus(
                 .toList();
     }
 
+    /** This status with a synced commit of at most the given one. */
+    PeerStatus heldAt(long commit) {
+        return commit >= syncedUpTo
+                ? this
+                : new PeerStatus(
+                        key,
+                        storeId,
+                        isServer,
+                        status,
+                        commit,
+                        lastReceivedMs,
+                        sentBytes,
+                        receivedBytes,
+                        lastError,
+                        lanes,
+                        session);
+    }
+
     Value.Struct dataSyncInfoRow(boolean inMilliseconds) {
         Value.Struct.Builder documents = Value.Struct.builder()
                 .put("sync_session_status", Value.of(status))

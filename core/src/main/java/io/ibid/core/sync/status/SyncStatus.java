@@ -78,6 +78,7 @@ public final class SyncStatus {
     private final CoalescingTimer refreshTimer;
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
+    private final UndeliveredWork undelivered = new UndeliveredWork();
 
     // Loop only: the entry of every known peer, and the newest open session of those that have one.
     private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
@@ -191,6 +192,26 @@ public final class SyncStatus {
         return current.entries().stream().map(PeerEntry::totals).reduce(current.traffic(), SyncTotals::plus);
     }
 
+    public UndeliveredWork undelivered() {
+        return undelivered;
+    }
+
+    /** Whether a server has a commit that its synced commit has passed. It passes the commits of other users without them. */
+    public boolean isDelivered(long commit) {
+        try (Published now = host.published()) {
+            return !undelivered.holdsBack(now, commit);
+        }
+    }
+
+    /** The peers, each with the synced commit that undelivered work allows. */
+    private List<PeerStatus> peers(Snapshot current, Published now) {
+        long atServers = undelivered.syncedUpTo(now, true);
+        long atOthers = undelivered.syncedUpTo(now, false);
+        return current.peers().stream()
+                .map(peer -> peer.heldAt(peer.isServer() ? atServers : atOthers))
+                .toList();
+    }
+
     public SystemCollection degradations() {
         return degradations;
     }
@@ -212,9 +233,12 @@ public final class SyncStatus {
 
     private List<Value.Struct> dataSyncInfoRows() {
         boolean inMilliseconds = usesMilliseconds;
-        return snapshot.peers().stream()
-                .map(peer -> peer.dataSyncInfoRow(inMilliseconds))
-                .toList();
+        Snapshot current = snapshot;
+        try (Published now = host.published()) {
+            return peers(current, now).stream()
+                    .map(peer -> peer.dataSyncInfoRow(inMilliseconds))
+                    .toList();
+        }
     }
 
     private List<Value.Struct> accessRows() {
@@ -226,10 +250,10 @@ public final class SyncStatus {
     }
 
     private List<Value.Struct> peerRows() {
+        Snapshot current = snapshot;
         try (Published now = host.published()) {
-            Snapshot current = snapshot;
             return AddressStatus.merge(
-                    current.peers().stream()
+                    peers(current, now).stream()
                             .map(peer -> peer.row(now, peer.backlog(now)))
                             .toList(),
                     current.addresses());
@@ -247,11 +271,12 @@ public final class SyncStatus {
      * together they reach the limit for one. The lag of the remaining peers has only its commits.
      */
     public List<Value.Struct> peerOverview() {
-        List<PeerStatus> peers = new ArrayList<>(snapshot.peers());
-        peers.sort(Comparator.comparing(peer -> peer.session() == null));
-        List<Value.Struct> rows = new ArrayList<>(peers.size());
+        Snapshot current = snapshot;
+        List<Value.Struct> rows = new ArrayList<>();
         long counted = 0;
         try (Published now = host.published()) {
+            List<PeerStatus> peers = new ArrayList<>(peers(current, now));
+            peers.sort(Comparator.comparing(peer -> peer.session() == null));
             for (PeerStatus peer : peers) {
                 BacklogEstimate backlog = SyncThreshold.LAG_DOCUMENTS.isReachedBy(counted) ? null : peer.backlog(now);
                 counted += backlog == null ? 0 : backlog.documents();
