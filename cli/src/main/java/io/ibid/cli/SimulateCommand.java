@@ -9,12 +9,15 @@ import io.ibid.simulation.Rule;
 import io.ibid.simulation.Shrinking;
 import io.ibid.simulation.World;
 import io.ibid.simulation.Worlds;
+import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.Violation;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
@@ -158,6 +161,7 @@ final class SimulateCommand implements Callable<Integer> {
     private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
         PrintWriter out = spec.commandLine().getOut();
         TreeSet<String> messages = new TreeSet<>();
+        SortedMap<String, Shares.Share> shares = new TreeMap<>();
         Worlds.run(range[0], range[1], climate(peersOfEach, ablation), isStormy ? 0 : HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
@@ -166,6 +170,7 @@ final class SimulateCommand implements Callable<Integer> {
                 throw broken(report.violation(), report.seed(), peersOfEach, "");
             }
             messages.addAll(report.messages());
+            report.shares().forEach((invariant, share) -> shares.merge(invariant, share, Shares.Share::plus));
             if (seedsPerLine == 1) {
                 out.println(report);
             } else if (report.seed() == range[1] || (report.seed() - range[0] + 1) % seedsPerLine == 0) {
@@ -185,6 +190,7 @@ final class SimulateCommand implements Callable<Integer> {
             });
         }
         if (range[1] > range[0]) {
+            out.println("documents checked: " + Shares.describe(shares));
             out.println("messages seen: " + String.join(", ", messages));
             out.println("messages never seen: " + String.join(", ", Worlds.unseen(messages)));
         }

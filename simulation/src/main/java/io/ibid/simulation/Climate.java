@@ -50,7 +50,7 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
                 : plan;
     }
 
-    /** Anti-entropy repairs what other faults lose, and so hides them. It runs every few seconds in a fifth of the worlds only. */
+    /** Anti-entropy runs every few seconds in a fifth of the worlds. */
     private static Tuning tuning(long seed) {
         Tuning tiny = Tuning.tiny(seed);
         return seed % 5 == 0

@@ -13,10 +13,12 @@ import io.ibid.simulation.fault.Restores;
 import io.ibid.simulation.fault.Storm;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.network.VirtualTime;
+import io.ibid.simulation.oracle.AntiEntropyFilter;
 import io.ibid.simulation.oracle.Claims;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.oracle.IndexOracle;
@@ -24,6 +26,7 @@ import io.ibid.simulation.oracle.LeakOracle;
 import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.oracle.ObserverOracle;
 import io.ibid.simulation.oracle.Oracle;
+import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.Wish;
 import io.ibid.simulation.scenario.Scenario;
@@ -36,6 +39,7 @@ import io.ibid.simulation.workload.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -83,6 +87,7 @@ public final class World implements Cluster {
      * @param traceHash equal for equal runs
      * @param steps how many things were made to happen
      * @param messages the kinds of messages that were sent
+     * @param shares by invariant, the documents that it checked
      * @param trace the last lines
      * @param syncState after a violation, a line for each session and each remote peer without one; otherwise empty
      */
@@ -97,6 +102,7 @@ public final class World implements Cluster {
             long traceHash,
             long steps,
             SortedSet<String> messages,
+            SortedMap<String, Shares.Share> shares,
             List<String> trace,
             List<String> syncState,
             @Nullable Violation violation) {
@@ -105,7 +111,20 @@ public final class World implements Cluster {
         static Report ofHistory(long seed, String wrong) {
             Violation violation = new Violation("I1", wrong);
             return new Report(
-                    seed, 0, 0, 0, 0, 0, 0, 0, 0, Collections.emptySortedSet(), List.of(), List.of(), violation);
+                    seed,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    Collections.emptySortedSet(),
+                    Collections.emptySortedMap(),
+                    List.of(),
+                    List.of(),
+                    violation);
         }
 
         /** One line, for people. */
@@ -132,8 +151,13 @@ public final class World implements Cluster {
         this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
         for (int i = 0; i < plan.peers(); i++) {
             boolean isServer = plan.population().servers().get(i);
-            peers.add(new SimulatedPeer(
-                    time, network, machine, plan.ablation(), random.split(), i, isServer, SimulatedPeer.DATABASE));
+            SimulatedPeer peer = new SimulatedPeer(
+                    time, network, machine, plan.ablation(), random.split(), i, isServer, SimulatedPeer.DATABASE);
+            peer.release = plan.release(i);
+            if (plan.schedule() == null) {
+                peer.interceptor = () -> new AntiEntropyFilter(oracle, peer);
+            }
+            peers.add(peer);
         }
         network.tap((from, to, frame) -> secrets.sent(numberOf(from), numberOf(to), frame));
         if (machine.showsDownloads()) {
@@ -228,12 +252,13 @@ public final class World implements Cluster {
                 trace.hash(),
                 steps,
                 seen.labels(),
+                oracle.shares().byInvariant(),
                 trace.last(),
                 violation == null ? List.of() : syncState(),
                 violation);
     }
 
-    /** Anti-entropy may repair a document at any time, so the world does not end while it passes one on. The wait is bounded. */
+    /** Anti-entropy may repair an unselected copy at any time, so the world does not end while that is passed on. The wait is bounded. */
     private void runUntilQuiet() {
         time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
         long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
@@ -332,7 +357,11 @@ public final class World implements Cluster {
                     peer, collections.get(random.nextInt(collections.size())), time, random.split()));
         }
         try (Published state = process.database().published()) {
-            trace.add(peer.address(), "start", "at commit " + state.commitId() + " " + claims.wished(number));
+            trace.add(
+                    peer.address(),
+                    "start",
+                    "at commit " + state.commitId() + " " + claims.wished(number)
+                            + (peer.release == Release.CURRENT ? "" : " as " + peer.release));
             judgement.started(number, state);
             secrets.started(number, state);
             if (peer.takeRestored()) {
@@ -349,7 +378,7 @@ public final class World implements Cluster {
 
     @Override
     public void restored(SimulatedPeer peer) {
-        judgement.forgetStoresOf(peer.number());
+        oracle.forgetStoresOf(peer.number());
     }
 
     private void published(SimulatedPeer peer, Commit commit) {

@@ -24,14 +24,17 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.shared.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +81,12 @@ public final class SimulatedPeer {
 
     /** Whether it is a regional server from its next start on. Its upstream are the peers that it dials. */
     public boolean isRegional;
+
+    /** From the next start on. */
+    public Release release = Release.CURRENT;
+
+    /** Makes a further interceptor for each process. */
+    public Supplier<Interceptor> interceptor = () -> Interceptor.NONE;
 
     /**
      * @param isServer whether it takes everything; else it takes what it subscribes
@@ -277,9 +286,11 @@ public final class SimulatedPeer {
                 database.sync().actAsRegionalServer();
             }
             applyLogin();
+            List<Interceptor> interceptors = new ArrayList<>(List.of(release.mask(), interceptor.get()));
             if (!ablation.switches().isEmpty()) {
-                database.sync().intercept(new InjectedFaults(ablation, this, database.writer()));
+                interceptors.add(new InjectedFaults(ablation, this, database.writer()));
             }
+            database.sync().intercept(new Interceptors(interceptors));
         }
 
         private void applyLogin() {

@@ -2,9 +2,11 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
  * agreement in the end is promised, between neighbours.
  *
- * <p>A document that somebody has evicted is left out of the order from then on, since its versions may go back for its evictor, and so is a
- * collection whose scope was ever restricted. A first download may be overtaken by a subscription that is made while it runs: then it counts as the later one.
+ * <p>A collection whose scope was ever restricted is left out of the order. Evictions and restores exempt single peers for a while: see
+ * {@link Gaps}. A first download may be overtaken by a subscription that is made while it runs: then it counts as the later one.
  */
 public final class Claims {
     private final Population population;
@@ -34,12 +36,14 @@ public final class Claims {
     private final List<TreeSet<Wish>> always = new ArrayList<>();
     private final List<TreeSet<Wish>> wished = new ArrayList<>();
     private final List<SyncScopes> scopes = new ArrayList<>();
-    private final TreeSet<DocumentKey> evicted = new TreeSet<>();
+    private boolean hasGoneBack;
     private final TreeSet<DocumentKey> untraced = new TreeSet<>();
     private final TreeSet<DocumentKey> deleted = new TreeSet<>();
     private final TreeSet<DocumentKey> outlived = new TreeSet<>();
     private final TreeSet<DocumentKey> locked = new TreeSet<>();
-    private final TreeSet<String> scoped = new TreeSet<>();
+    /** By collection: the peers that have ever restricted its scope. */
+    private final TreeMap<String, BitSet> scoped = new TreeMap<>();
+
     private final TreeSet<String> blind = new TreeSet<>();
     private boolean isTimeKept = true;
     private final TreeSet<String> completed = new TreeSet<>();
@@ -107,11 +111,16 @@ public final class Claims {
 
     public void restricted(int peer, SyncScopes to) {
         scopes.set(peer, to);
-        scoped.addAll(to.byCollection().keySet());
+        to.byCollection().forEach((collection, scope) -> {
+            if (scope != SyncScope.ALL_PEERS) {
+                scoped.computeIfAbsent(collection, first -> new BitSet()).set(peer);
+            }
+        });
     }
 
-    void evicted(DocumentKey key) {
-        evicted.add(key);
+    /** Some peer has lost a version, by an eviction or a restore. */
+    void wentBack() {
+        hasGoneBack = true;
     }
 
     /** The peer has written a document. Who did not hold it, or only a version that its queries did not select, does not know what others hold. */
@@ -132,7 +141,6 @@ public final class Claims {
     /** So much time goes by that nobody has to remember the deletions until now. */
     public void outlived() {
         outlived.addAll(deleted);
-        evicted.addAll(deleted);
         deleted.clear();
     }
 
@@ -144,7 +152,6 @@ public final class Claims {
     /** Somebody lets nobody read the document, nor write it. */
     public void locked(DocumentKey key) {
         locked.add(key);
-        evicted.add(key);
     }
 
     boolean isLocked(DocumentKey key) {
@@ -168,7 +175,9 @@ public final class Claims {
                 .allMatch(wishes ->
                         wishes.equals(always.getFirst()) && wishes.stream().allMatch(Wish::isWhole));
         return isTimeKept
-                && evicted.isEmpty()
+                && !hasGoneBack
+                && locked.isEmpty()
+                && outlived.isEmpty()
                 && scoped.isEmpty()
                 && untraced.isEmpty()
                 && overtaken.isEmpty()
@@ -190,19 +199,57 @@ public final class Claims {
 
     // ---- what is promised
 
-    /** Whether a supplier of the peer may be held to its word on the document: whatever passes it, the peer gets. */
-    boolean isPromised(int peer, DocumentKey key) {
-        return isPromised(always.get(peer), key);
+    /** The subscriptions that the peer has had from the start. */
+    SortedSet<Wish> always(int peer) {
+        return always.get(peer);
     }
 
-    /** Likewise for who has these wishes. */
-    boolean isPromised(SortedSet<Wish> wishes, DocumentKey key) {
-        return !evicted.contains(key) && !scoped.contains(key.collection()) && isIn(wishes, key);
+    static boolean selectsByKind(SortedSet<Wish> wishes, String collection) {
+        for (Wish wish : wishes) {
+            if (wish.isMutable() && wish.collection().equals(collection)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a subscription selects the document: by its id, by the kind that it has at a sender, or in the receiver's own version. */
+    static boolean isWanted(SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
+        for (Wish wish : wishes) {
+            if (wish.covers(key) || wish.selects(key, kind) || (own != null && wish.selects(own))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a resume token or an acknowledgement for these subscriptions covers the sender's version of the document.
+     *
+     * @param kind that of the sender's version
+     * @param own the receiver's version
+     */
+    boolean isPromised(
+            int sender, int receiver, SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
+        BitSet restricting = scoped.get(key.collection());
+        if ((restricting != null && restricting.get(sender)) || locked.contains(key) || outlived.contains(key)) {
+            return false;
+        }
+        return isIn(wishes, key)
+                || wishes.stream().anyMatch(wish -> wish.selects(key, kind))
+                || (own != null && isSelected(wishes, own) && isKnownToSender(receiver, own));
+    }
+
+    /** A sender that has not seen the receiver's own write cannot know that the receiver holds the document, or that a query selects it. */
+    private boolean isKnownToSender(int receiver, Record own) {
+        String held = receiver + " " + own.key();
+        return !blind.contains(held)
+                && !ownKinds.contains(held + " " + Wish.kindOf(own.document().slots()));
     }
 
     /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
     boolean isUnhindered(DocumentKey key) {
-        return !scoped.contains(key.collection()) && !locked.contains(key) && !outlived.contains(key);
+        return !scoped.containsKey(key.collection()) && !locked.contains(key) && !outlived.contains(key);
     }
 
     private boolean isOvertaken(DocumentKey key) {
@@ -211,7 +258,8 @@ public final class Claims {
 
     /** Whether the peer never shows anything without what of this document that depends on. */
     boolean isInOrder(int peer, DocumentKey key) {
-        return isPromised(peer, key)
+        return isUnhindered(key)
+                && isIn(always.get(peer), key)
                 && !isOvertaken(key)
                 && always.get(peer).stream().anyMatch(wish -> wish.covers(key) && isHeldToOrder(peer, wish))
                 && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
@@ -233,15 +281,12 @@ public final class Claims {
      */
     boolean isInOrderWhileSelected(int peer, Record record) {
         DocumentKey key = record.key();
-        String held = peer + " " + key;
         return population.isShrinking()
-                && !evicted.contains(key)
-                && !scoped.contains(key.collection())
+                && isUnhindered(key)
                 && always.get(peer).stream().anyMatch(wish -> wish.selects(record) && isComplete.test(peer, wish))
                 && isPassedOn(key)
                 && !isOvertaken(key)
-                && !blind.contains(held)
-                && !ownKinds.contains(held + " " + Wish.kindOf(record.document().slots()));
+                && isKnownToSender(peer, record);
     }
 
     /** Whether in the end the peer has all of the document that its neighbour has. */

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** What is looked at in several peers at once: after every start, and when all have become quiet. */
 public final class ClusterOracle {
@@ -38,7 +37,7 @@ public final class ClusterOracle {
     private final Conditions conditions;
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
-    private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
+
     private final TreeMap<Wish, QueryKey> keys = new TreeMap<>();
 
     public ClusterOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
@@ -53,7 +52,7 @@ public final class ClusterOracle {
             SimulatedPeer.Process process = other.process();
             if (other != peer && process != null) {
                 tokenHolds(peer.number(), state, process.database().store().storeId());
-                Predicate<DocumentKey> promised = key -> oracle.claims().isPromised(peer.number(), key);
+                SortedSet<Wish> promised = oracle.claims().always(peer.number());
                 oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer), promised);
             }
         }
@@ -62,28 +61,18 @@ public final class ClusterOracle {
     /** For each query that it calls complete, however lately that was subscribed to. */
     public void tokenHolds(int peer, Published state, StoreId supplier) {
         Token stored = state.token(supplier);
-        Integer other = peerByStore.get(supplier);
+        Integer other = oracle.ownerOf(supplier);
         if (stored != null && other != null) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
             SortedSet<Wish> complete = wishesAmong(peer, token.complete());
-            oracle.has(
-                    "I6",
-                    peer,
-                    state,
-                    other,
-                    token.commit(),
-                    key -> oracle.claims().isPromised(complete, key));
+            oracle.has("I6", peer, state, other, token.commit(), complete);
         }
-    }
-
-    public void forgetStoresOf(int peer) {
-        peerByStore.values().removeIf(owner -> owner == peer);
     }
 
     /** The peer has opened its store. */
     public void started(int peer, Published state) {
-        peerByStore.put(state.storeId(), peer);
-        peerByStore.keySet().forEach(supplier -> supplied(peer, state, supplier));
+        oracle.opened(peer, state.storeId());
+        oracle.stores().forEach(supplier -> supplied(peer, state, supplier));
     }
 
     /** Notes for which of its wishes the peer shows something of the supplier's. */

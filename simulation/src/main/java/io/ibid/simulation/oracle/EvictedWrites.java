@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has it. */
 final class EvictedWrites {
     private final Claims claims;
+    private final Shares shares;
     private final Map<Integer, TreeSet<DocumentKey>> evictedByPeer = new TreeMap<>();
 
     /** By document and peer: all events that the peer has ever shown. */
@@ -24,7 +25,8 @@ final class EvictedWrites {
     /** Peers whose folder was put back, and so lost writes for another reason. */
     private final BitSet restored = new BitSet();
 
-    EvictedWrites(Claims claims) {
+    EvictedWrites(Claims claims, Shares shares) {
+        this.shares = shares;
         this.claims = claims;
     }
 
@@ -34,6 +36,10 @@ final class EvictedWrites {
 
     void shown(int peer, DocumentKey key, VersionVector vv) {
         everShown.computeIfAbsent(key, first -> new TreeMap<>()).merge(peer, vv, VersionVector::join);
+    }
+
+    VersionVector everShown(int peer, DocumentKey key) {
+        return everShown.getOrDefault(key, new TreeMap<>()).getOrDefault(peer, VersionVector.EMPTY);
     }
 
     void restored(int peer) {
@@ -47,7 +53,7 @@ final class EvictedWrites {
      */
     void requireKept(int device, Published state, boolean hasServer, Function<DocumentKey, List<Written>> writes) {
         for (DocumentKey key : evictedByPeer.getOrDefault(device, new TreeSet<>())) {
-            if (restored.get(device) || !claims.isUnhindered(key)) {
+            if (!shares.count("I15", !restored.get(device) && claims.isUnhindered(key))) {
                 continue;
             }
             Record copy = state.retained().get(key);

@@ -17,17 +17,24 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +46,12 @@ import org.jspecify.annotations.Nullable;
 public final class Oracle {
 
     private final Claims claims;
+    private final Shares shares = new Shares();
+    private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
+
+    /** Documents that have had a gap at some peer. */
+    private final TreeSet<DocumentKey> everLost = new TreeSet<>();
+
     private final EvictedWrites evictedWrites;
     private final int watchedOneIn;
     private final List<Written> written = new ArrayList<>();
@@ -57,7 +70,7 @@ public final class Oracle {
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     public Oracle(Claims claims, int watchedOneIn) {
         this.claims = claims;
-        this.evictedWrites = new EvictedWrites(claims);
+        this.evictedWrites = new EvictedWrites(claims, shares);
         this.watchedOneIn = watchedOneIn;
     }
 
@@ -67,6 +80,30 @@ public final class Oracle {
 
     public Claims claims() {
         return claims;
+    }
+
+    public Shares shares() {
+        return shares;
+    }
+
+    /** The peer that has this store now; null if a restore has replaced it. */
+    @Nullable
+    Integer ownerOf(StoreId store) {
+        return peerByStore.get(store);
+    }
+
+    Set<StoreId> stores() {
+        return peerByStore.keySet();
+    }
+
+    /** The peer has opened its store. */
+    void opened(int peer, StoreId store) {
+        peerByStore.put(store, peer);
+    }
+
+    /** The peer's folder was replaced, so resume tokens for its former store no longer apply. */
+    public void forgetStoresOf(int peer) {
+        peerByStore.values().removeIf(owner -> owner == peer);
     }
 
     private Shown shown(int peer) {
@@ -91,8 +128,7 @@ public final class Oracle {
             switch (document) {
                 case Change.Release release -> throw new AssertionError("no transaction releases " + release.key());
                 case Change.Evict evict -> {
-                    claims.evicted(evict.key());
-                    shown(peer).evicted.add(evict.key());
+                    shown(peer).evicted.merge(evict.key(), head.vv(evict.key()), VersionVector::join);
                     evictedWrites.evicted(peer, evict.key());
                 }
                 case Change.Write write -> {
@@ -119,6 +155,7 @@ public final class Oracle {
             return;
         }
         dots.forEach((key, dot) -> {
+            shares.count("I7", true);
             List<Written> others = byDocument.computeIfAbsent(key, k -> new ArrayList<>());
             for (Written other : others) {
                 Dot own = other.dot(key);
@@ -189,16 +226,71 @@ public final class Oracle {
             }
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
-            shown.note(touch.key(), commit.id(), vv);
+            if (touch.evicted() || shown.evicted.containsKey(touch.key())) {
+                loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
+            }
+            shown.note(touch.key(), commit.id(), Shown.Version.of(record));
             evictedWrites.shown(peer, touch.key(), vv);
             if (record != null) {
+                shares.count("I1", true);
                 equalVectorsMeanEqualStates(peer, touch.key(), record.document());
                 for (Written transaction : byDocument.getOrDefault(touch.key(), List.of())) {
                     see(shown, transaction, touch.key(), vv, fresh);
                 }
             }
         }
+        StoreId origin = commit.origin();
+        if (origin != null) {
+            inheritGaps(shown, state, origin);
+        }
+        for (Touch touch : commit.touched()) {
+            if (isWatched(touch.key())) {
+                closeGapIfBack(shown, touch.key(), commit.id());
+                if (!touch.evicted()) {
+                    shares.count("I2", isInOrder(peer, touch.key(), state.record(touch.key())));
+                    shares.count("I3", isInOrder(peer, touch.key(), null));
+                }
+            }
+        }
         check(peer, shown, state, fresh);
+    }
+
+    private void loseUnlessKept(Shown shown, DocumentKey key, VersionVector had, VersionVector has) {
+        if (!had.isAtMost(has)) {
+            shown.gaps.lose(key, had);
+            everLost.add(key);
+            claims.wentBack();
+        }
+    }
+
+    private static void closeGapIfBack(Shown shown, DocumentKey key, long commit) {
+        shown.gaps.closeIfBack(key, shown.latest(key), shown.needs(key), commit);
+    }
+
+    /** A unit lacks what its sender lacked when it cut the unit. Of a store that was replaced, any gap may have come. */
+    private void inheritGaps(Shown shown, Published state, StoreId sender) {
+        Integer owner = peerByStore.get(sender);
+        inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
+    }
+
+    private static void inheritGaps(Shown shown, Collection<DocumentKey> keys) {
+        for (DocumentKey key : keys) {
+            if (!shown.needs(key).isAtMost(shown.latest(key))) {
+                shown.gaps.inherit(key);
+            }
+        }
+    }
+
+    /** The sender's commit in the stored resume token; 0 without one. */
+    static long position(Published state, StoreId sender) {
+        Token stored = state.token(sender);
+        return stored == null ? 0 : ResumeToken.decode(stored.bytes()).commit();
+    }
+
+    /** @param record the peer's version, if a query by kind may select it */
+    private boolean isInOrder(int peer, DocumentKey key, @Nullable Record record) {
+        return !shown(peer).gaps.isOpen(key)
+                && (claims.isInOrder(peer, key) || (record != null && claims.isInOrderWhileSelected(peer, record)));
     }
 
     private void see(Shown shown, Written transaction, DocumentKey key, VersionVector vv, List<Written> fresh) {
@@ -212,7 +304,7 @@ public final class Oracle {
     private void check(int peer, Shown shown, Published state, List<Written> fresh) {
         for (Written transaction : fresh) {
             transaction.dots().forEach((key, dot) -> {
-                if (claims.isInOrder(peer, key) && !vv(state, key).covers(dot)) {
+                if (!vv(state, key).covers(dot) && isInOrder(peer, key, null)) {
                     throw new Violation(
                             "I3",
                             "peer " + peer + " shows a part of transaction " + transaction.id() + ", without "
@@ -223,9 +315,7 @@ public final class Oracle {
         shown.need.forEach((key, vector) -> {
             Record record = state.record(key);
             VersionVector has = record == null ? VersionVector.EMPTY : record.vv();
-            if (!vector.isAtMost(has)
-                    && (claims.isInOrder(peer, key)
-                            || (record != null && claims.isInOrderWhileSelected(peer, record)))) {
+            if (!vector.isAtMost(has) && isInOrder(peer, key, record)) {
                 throw new Violation(
                         "I2",
                         "peer " + peer + " at commit " + state.commitId() + " lacks of " + name(key)
@@ -256,10 +346,14 @@ public final class Oracle {
                 state,
                 shown,
                 Long.MAX_VALUE,
-                key -> !shown.evicted.contains(key) && !claims.isOutlived(key) && !claims.isLocked(key),
+                (key, had) -> shares.count(
+                        "I8", !shown.evicted.containsKey(key) && !claims.isOutlived(key) && !claims.isLocked(key)),
                 "what it had shown before");
+        shown.evicted.forEach((key, had) -> loseUnlessKept(shown, key, had, vv(state, key)));
         shown.evicted.clear();
         List<Written> fresh = seeAll(peer, state);
+        state.tokens().keySet().forEach(sender -> inheritGaps(shown, state, sender));
+        shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
         for (Written transaction : List.copyOf(written)) {
             if (transaction.origin() == peer
                     && !shown.seen.get(transaction.id())
@@ -272,21 +366,19 @@ public final class Oracle {
 
     /** The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may know more of it. */
     public void restored(int peer, Published state) {
-        Shown before = shown(peer);
         shownByPeer.remove(peer);
         evictedWrites.restored(peer);
         seeAll(peer, state);
-        // A document that went back is out of order from now on, like an evicted one.
-        for (DocumentKey key : before.history.keySet()) {
-            if (!before.at(key, Long.MAX_VALUE).equals(vv(state, key))) {
-                claims.evicted(key);
-            }
+        // What the peer has ever had and lacks now counts as evicted.
+        for (DocumentKey key : truth.keySet()) {
+            loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
         }
+        inheritGaps(shown(peer), everLost);
         for (Written transaction : written) {
             if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
                 rolledBack.set(transaction.id());
                 transactionByTick.remove(peer + " " + transaction.time());
-                transaction.dots().keySet().forEach(claims::evicted);
+                claims.wentBack();
             }
         }
     }
@@ -299,7 +391,7 @@ public final class Oracle {
         keys.addAll(shown.history.keySet());
         for (DocumentKey key : keys) {
             VersionVector vv = vv(state, key);
-            shown.note(key, state.commitId(), vv);
+            shown.note(key, state.commitId(), Shown.Version.of(state.record(key)));
             evictedWrites.shown(peer, key, vv);
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 see(shown, transaction, key, vv, fresh);
@@ -326,13 +418,15 @@ public final class Oracle {
     }
 
     /** The receiver has, durably, everything that it is promised of what the supplier had shown at its commit. */
-    void has(
-            String invariant,
-            int receiver,
-            Published state,
-            int supplier,
-            long commit,
-            Predicate<DocumentKey> promised) {
+    void has(String invariant, int receiver, Published state, int supplier, long commit, SortedSet<Wish> wishes) {
+        BiPredicate<DocumentKey, Shown.Version> promised = (key, had) -> {
+            Record own = Claims.selectsByKind(wishes, key.collection()) ? state.record(key) : null;
+            return Claims.isWanted(wishes, key, had.kind(), own)
+                    && shares.count(
+                            invariant,
+                            !shown(receiver).gaps.isLost(key)
+                                    && claims.isPromised(supplier, receiver, wishes, key, had.kind(), own));
+        };
         requireKept(
                 invariant,
                 receiver,
@@ -349,11 +443,12 @@ public final class Oracle {
             Published state,
             Shown shown,
             long commit,
-            Predicate<DocumentKey> concerned,
+            BiPredicate<DocumentKey, Shown.Version> concerned,
             String what) {
         shown.history.keySet().forEach(key -> {
-            VersionVector had = shown.at(key, commit);
-            if (!had.isAtMost(vv(state, key)) && concerned.test(key)) {
+            Shown.Version version = shown.at(key, commit);
+            VersionVector had = version.vv();
+            if (had.size() > 0 && concerned.test(key, version) && !had.isAtMost(vv(state, key))) {
                 throw new Violation(
                         invariant,
                         "peer " + peer + " has of " + name(key) + " only " + vv(state, key) + ", not " + had + ", "
@@ -380,8 +475,7 @@ public final class Oracle {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());
                 if (record != null
-                        && !(record.isTombstone() && claims.isOutlived(entry.key()) && gets.record(entry.key()) == null)
-                        && isOwed(supplier, receiver, record, gets.record(entry.key()))
+                        && isChecked(supplier, receiver, record, gets.record(entry.key()))
                         && !record.vv().isAtMost(vv(gets, entry.key()))) {
                     throw new Violation(
                             "I4",
@@ -400,13 +494,40 @@ public final class Oracle {
         truth.forEach((key, document) -> {
             Record record = state.record(key);
             String shown = record == null ? "" : liveState(record.document());
-            if (!claims.isLocked(key) && !shown.equals(liveState(document))) {
+            if (shares.count("I5", !claims.isLocked(key)) && !shown.equals(liveState(document))) {
                 throw new Violation(
                         "I5",
                         "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not "
                                 + liveState(document));
             }
         });
+    }
+
+    private boolean isChecked(int supplier, int receiver, Record has, @Nullable Record gets) {
+        boolean mayBePurged = has.isTombstone() && claims.isOutlived(has.key()) && gets == null;
+        return Claims.isWanted(claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
+                && shares.count("I4", !mayBePurged && isOwed(supplier, receiver, has, gets));
+    }
+
+    /**
+     * The documents that I4 owes the receiver, and that the sender has not changed since the receiver's resume token. The protocol must bring
+     * those without anti-entropy.
+     */
+    public List<DocumentKey> overdue(int receiver, Published state, StoreId sender) {
+        Integer owner = peerByStore.get(sender);
+        if (owner == null) {
+            return List.of();
+        }
+        Shown has = shown(owner);
+        long position = position(state, sender);
+        return has.history.keySet().stream()
+                .filter(key -> has.at(key, position).vv().equals(has.latest(key)))
+                .filter(key -> {
+                    Record own = state.record(key);
+                    Value kind = own == null ? has.at(key, position).kind() : Value.MISSING;
+                    return Claims.isWanted(claims.wished(receiver), key, kind, own);
+                })
+                .toList();
     }
 
     /** By kind the receiver's own version decides: what no longer matches there is left as it is. */

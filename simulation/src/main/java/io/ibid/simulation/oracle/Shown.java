@@ -2,30 +2,52 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.population.Wish;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** What one peer's readers have been shown. */
 final class Shown {
+
+    final Gaps gaps = new Gaps();
     /** Transactions, by their numbers. */
     final BitSet seen = new BitSet();
-    /** Evictions that were decided: a crash may come between their commit and its publication. */
-    final TreeSet<DocumentKey> evicted = new TreeSet<>();
+    /** The versions whose eviction was decided: a crash may come between their commit and its publication. */
+    final TreeMap<DocumentKey, VersionVector> evicted = new TreeMap<>();
 
     /** What all that depends on. */
     final TreeMap<DocumentKey, VersionVector> need = new TreeMap<>();
-    /** What was there of each document since which commit; nothing since it was evicted. */
-    final TreeMap<DocumentKey, TreeMap<Long, VersionVector>> history = new TreeMap<>();
+    /** The version of each document since each commit; none since it was evicted. */
+    final TreeMap<DocumentKey, TreeMap<Long, Version>> history = new TreeMap<>();
 
-    void note(DocumentKey key, long commit, VersionVector vv) {
-        history.computeIfAbsent(key, fresh -> new TreeMap<>()).put(commit, vv);
+    /** @param kind the field by which documents enter and leave subscriptions */
+    record Version(VersionVector vv, Value kind) {
+        static final Version NONE = new Version(VersionVector.EMPTY, Value.MISSING);
+
+        static Version of(@Nullable Record record) {
+            return record == null ? NONE : new Version(record.vv(), Wish.kind(record));
+        }
     }
 
-    VersionVector at(DocumentKey key, long commit) {
-        Map.Entry<Long, VersionVector> last =
-                history.getOrDefault(key, new TreeMap<>()).floorEntry(commit);
-        return last == null ? VersionVector.EMPTY : last.getValue();
+    void note(DocumentKey key, long commit, Version version) {
+        history.computeIfAbsent(key, fresh -> new TreeMap<>()).put(commit, version);
+    }
+
+    Version at(DocumentKey key, long commit) {
+        TreeMap<Long, Version> versions = history.get(key);
+        Map.Entry<Long, Version> last = versions == null ? null : versions.floorEntry(commit);
+        return last == null ? Version.NONE : last.getValue();
+    }
+
+    VersionVector latest(DocumentKey key) {
+        return at(key, Long.MAX_VALUE).vv();
+    }
+
+    VersionVector needs(DocumentKey key) {
+        return need.getOrDefault(key, VersionVector.EMPTY);
     }
 }

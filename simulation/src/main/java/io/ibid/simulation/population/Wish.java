@@ -66,9 +66,16 @@ public record Wish(String collection, int tenant, Form form) implements Comparab
 
     /** Whether a query by kind selects the document as it is. */
     public boolean selects(Record record) {
-        return isMutable()
-                && collection.equals(record.key().collection())
-                && record.row().field(Path.of(KIND_FIELD)).equals(Value.of(tenant));
+        return isMutable() && selects(record.key(), kind(record));
+    }
+
+    /** Whether a query by kind selects a document of this kind. */
+    public boolean selects(DocumentKey key, Value kind) {
+        return isMutable() && collection.equals(key.collection()) && kind.equals(Value.of(tenant));
+    }
+
+    public static Value kind(Record record) {
+        return record.row().field(KIND.path());
     }
 
     /** The event that the document has its kind from; null when it has none. */

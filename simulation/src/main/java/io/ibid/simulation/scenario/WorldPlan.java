@@ -5,6 +5,7 @@ import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.workload.Traffic;
@@ -123,6 +124,18 @@ public record WorldPlan(
     /** Whether folders are put back to backups by chance: in a third of the worlds that have thresholds of their own. */
     public boolean restoresFolders() {
         return tuning != null && seed % 3 == 0;
+    }
+
+    /** In a quarter of the random worlds, about half of the peers pass for an earlier release. */
+    public Release release(int peer) {
+        if (schedule != null || !ablation.switches().isEmpty() || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
+            return Release.CURRENT;
+        }
+        return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {
+            case 0 -> Release.V0_1_0;
+            case 1 -> Release.V0_2_0;
+            default -> Release.CURRENT;
+        };
     }
 
     /**

@@ -1,0 +1,58 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.wire.Message;
+
+/** The release that a simulated peer passes for. It runs today's code, without the capabilities that the release does not know. */
+public enum Release {
+    V0_1_0(Message.Hello.LZ4 | Message.Hello.LANES | Message.Hello.LAZY),
+    V0_2_0(V0_1_0.known
+            | Message.Hello.REFUSALS
+            | Message.Hello.LARGE_VECTORS
+            | Message.Hello.RESURRECTS
+            | Message.Hello.LOGINS
+            | Message.Hello.ROUTING
+            | Message.Hello.RANKED_LINKS),
+    CURRENT(-1L);
+
+    private final long known;
+
+    Release(long known) {
+        this.known = known;
+    }
+
+    /** Masks HELLO in both directions, so that neither end of a session uses what this release lacks. */
+    Interceptor mask() {
+        return new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                return masked(message);
+            }
+
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                return masked(message);
+            }
+        };
+    }
+
+    private Message masked(Message message) {
+        if (!(message instanceof Message.Hello hello)) {
+            return message;
+        }
+        return new Message.Hello(
+                hello.protocol(),
+                hello.databaseId(),
+                hello.peerKey(),
+                hello.storeId(),
+                hello.isServer(),
+                hello.head(),
+                hello.hlc(),
+                hello.nonce(),
+                hello.capabilities() & known,
+                hello.frameBytesMax(),
+                hello.tombstoneTtlHours(),
+                hello.credential());
+    }
+}

@@ -1,0 +1,55 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The documents that one peer may lack because of an eviction or a restore. Its own gap lasts until the document is back. A peer also inherits
+ * the gap of a sender, which passes on changes that depend on the missing document; that excuses it from causal order, but from nothing else.
+ */
+final class Gaps {
+    private static final long OPEN = Long.MAX_VALUE;
+
+    /** The versions that the peer had, and has not got back. */
+    private final SortedMap<DocumentKey, VersionVector> lost = new TreeMap<>();
+
+    /** The commit that closed the latest gap of each document, or {@link #OPEN}. */
+    private final SortedMap<DocumentKey, Long> closedAt = new TreeMap<>();
+
+    void lose(DocumentKey key, VersionVector had) {
+        lost.merge(key, had, VersionVector::join);
+        closedAt.put(key, OPEN);
+    }
+
+    void inherit(DocumentKey key) {
+        closedAt.put(key, OPEN);
+    }
+
+    /** Closes the gap if the document is back, with all that the peer's other documents need of it. */
+    void closeIfBack(DocumentKey key, VersionVector has, VersionVector needs, long commit) {
+        lost.computeIfPresent(key, (same, had) -> had.isAtMost(has) ? null : had);
+        if (isOpen(key) && !isLost(key) && needs.isAtMost(has)) {
+            closedAt.put(key, commit);
+        }
+    }
+
+    boolean isLost(DocumentKey key) {
+        return lost.containsKey(key);
+    }
+
+    boolean isOpen(DocumentKey key) {
+        return closedAt.getOrDefault(key, 0L) == OPEN;
+    }
+
+    /** The documents that had a gap at this commit or later. */
+    List<DocumentKey> openSince(long commit) {
+        return closedAt.entrySet().stream()
+                .filter(gap -> gap.getValue() > commit)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}
