@@ -2,6 +2,7 @@ package io.ibid.bench;
 
 import io.ibid.bench.cluster.ClusterBenchmarks;
 import io.ibid.bench.cold.ColdBenchmarks;
+import io.ibid.bench.links.LinksBenchmark;
 import io.ibid.bench.observers.ObserversBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
 import io.ibid.bench.sdk.SdkBenchmarks;
@@ -62,6 +63,7 @@ public final class Bench {
         List<Benchmark> rows = new ArrayList<>(StoreBenchmarks.all());
         rows.addAll(SyncBenchmarks.all());
         rows.addAll(WireBenchmarks.all());
+        rows.add(new LinksBenchmark());
         rows.addAll(MeshBenchmarks.all());
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());

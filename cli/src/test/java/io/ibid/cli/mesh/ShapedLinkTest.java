@@ -7,6 +7,8 @@ import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchResult;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.bench.links.Shape;
+import io.ibid.bench.links.ShapingRelay;
 import io.ibid.peer.transport.SharedKey;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShapedLinkTest {
     private static final String KEY = SharedKey.generatePem();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final Shape LINK = new Shape(20_000, 50, 300, 0);
     private static final int UPDATES_PER_SECOND = 200;
 
     @TempDir
@@ -56,7 +59,7 @@ class ShapedLinkTest {
         try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
             port = free.getLocalPort();
         }
-        try (ShapingRelay relay = new ShapingRelay(port);
+        try (ShapingRelay relay = new ShapingRelay(port, LINK);
                 Ditto writer = open("writer");
                 Ditto reader = open("reader")) {
             writer.updateTransportConfig(config -> config.listen()
@@ -73,7 +76,7 @@ class ShapedLinkTest {
     @Test
     void over_a_stream_with_the_bluetooth_profile() throws Exception {
         try (ServerSocket radio = new ServerSocket(0, 1, LOOPBACK);
-                ShapingRelay relay = new ShapingRelay(radio.getLocalPort());
+                ShapingRelay relay = new ShapingRelay(radio.getLocalPort(), LINK);
                 Ditto writer = open("writer");
                 Ditto reader = open("reader")) {
             writer.sync.addTransport("radio", DittoLinkProfile.BLUETOOTH_LE, () -> stream(radio.accept()));
