@@ -11,6 +11,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.send.Sender;
@@ -340,8 +341,12 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         List<PeerProgress.LanePosition> lanes = closed.sender().positions().stream()
                 .map(lane -> new PeerProgress.LanePosition(lane.collections(), lane.commit()))
                 .toList();
+        RemotePeer remote = closed.remote();
+        Recipient recipient =
+                remote == null ? null : new Recipient(remote, closed.sender().queries());
         closed.progress()
-                .onSessionClosed(closed.link(), lanes, closed.receiver().lastContentWallMs());
+                .onSessionClosed(
+                        closed.link(), recipient, lanes, closed.receiver().lastContentWallMs());
     }
 
     private void setLastError(Session session, String error) {

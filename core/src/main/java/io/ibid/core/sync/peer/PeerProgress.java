@@ -45,6 +45,9 @@ public final class PeerProgress {
     /** Where the lanes stood when the last session of this process closed; empty if unknown. */
     private List<LanePosition> lastLanes = List.of();
 
+    /** The peer as that session knew it; null if there was none. */
+    private @Nullable Recipient lastRecipient;
+
     // ---- incoming; the resume token is in the registry's bounded cache
 
     /** The number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
@@ -144,11 +147,13 @@ public final class PeerProgress {
     }
 
     /** @param lastContentMs the wall time of the session's last unit with content; 0 for none */
-    public void onSessionClosed(Link link, List<LanePosition> lanes, long lastContentMs) {
+    public void onSessionClosed(
+            Link link, @Nullable Recipient recipient, List<LanePosition> lanes, long lastContentMs) {
         sentBytes += link.sentBytes();
         receivedBytes += link.receivedBytes();
         registry.traffic().countClosed(link);
         lastLanes = lanes;
+        lastRecipient = recipient;
         lastReceivedMs = Math.max(lastReceivedMs, lastContentMs);
         markSeen();
     }
@@ -212,6 +217,10 @@ public final class PeerProgress {
         return lastLanes.stream()
                 .map(lane -> new LanePosition(lane.collections(), Math.min(lane.commit(), acknowledged)))
                 .toList();
+    }
+
+    public @Nullable Recipient lastRecipient() {
+        return lastRecipient;
     }
 
     // ---- incoming

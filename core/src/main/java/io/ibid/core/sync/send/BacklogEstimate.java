@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An estimate of what is still to be sent to a remote peer. It counts the changed documents of the subscribed collections, whether or not
- * the conditions select them, and takes their size from samples. Immutable; any thread.
+ * An estimate of what is still to be sent to a remote peer. It counts changed documents of the subscribed collections,
+ * and takes their size from samples. Immutable; any thread.
  */
 public record BacklogEstimate(long documents, long bytes) {
     public static final BacklogEstimate NOTHING = new BacklogEstimate(0, 0);
@@ -58,13 +58,17 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /**
-     * Estimates the changes after the position, and stops counting at the limit.
+     * Estimates the changes after the position, of the documents that count. Stops when it has looked at so many documents.
      *
      * @param remote changes that came from this store do not count; null to count all
      */
     public static BacklogEstimate beyond(
-            Published snapshot, Position position, @Nullable StoreId remote, SyncThreshold limit) {
-        return sample(snapshot, position, remote, limit, any -> true).estimate;
+            Published snapshot,
+            Position position,
+            @Nullable StoreId remote,
+            SyncThreshold limit,
+            Predicate<DocumentKey> counts) {
+        return sample(snapshot, position, remote, limit, counts).estimate;
     }
 
     /** @param scanned how many documents were seen, those that the estimate leaves out included */

@@ -5,11 +5,12 @@ import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.peer.Recipient;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.send.BacklogEstimate;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.send.SenderStatistics;
 import io.ibid.core.sync.session.Session;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastReceivedMs the wall time at which the last unit with content was applied; 0 for never
  * @param lanes the position of each outgoing lane, now or for the next session; empty if the peer's subscriptions are unknown, or if its session has sent everything
+ * @param recipient the peer as its present or last session knows it; null if this process has had none
  * @param session null if no session is open
  */
 record PeerStatus(
@@ -34,6 +36,7 @@ record PeerStatus(
         long receivedBytes,
         String lastError,
         List<BacklogEstimate.Position> lanes,
+        @Nullable Recipient recipient,
         @Nullable SessionCounters session) {
 
     /**
@@ -77,6 +80,7 @@ record PeerStatus(
 
     /** @param session the peer's open session, if it has one */
     static PeerStatus of(PeerProgress peer, @Nullable Session session, boolean isSyncRunning) {
+        RemotePeer remote = session == null ? null : session.remote();
         return new PeerStatus(
                 peer.key(),
                 peer.storeId(),
@@ -90,6 +94,9 @@ record PeerStatus(
                 peer.receivedBytes() + (session == null ? 0 : session.link().receivedBytes()),
                 peer.lastError(),
                 session == null ? resumePositions(peer) : lanesBehind(session.sender()),
+                session == null || remote == null
+                        ? peer.lastRecipient()
+                        : new Recipient(remote, session.sender().queries()),
                 session == null ? null : SessionCounters.of(session));
     }
 
@@ -119,6 +126,7 @@ record PeerStatus(
                         receivedBytes,
                         lastError,
                         lanes,
+                        recipient,
                         session);
     }
 
@@ -135,25 +143,6 @@ record PeerStatus(
                 .put("is_ditto_server", Value.of(isServer))
                 .put("documents", documents.build())
                 .build();
-    }
-
-    /** Counts the documents that the peer lacks; null if its subscriptions are unknown. */
-    @Nullable
-    BacklogEstimate backlog(Published now) {
-        if (session == null && lanes.isEmpty()) {
-            return null;
-        }
-        BacklogEstimate unacknowledged = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
-        long documents = unacknowledged.documents();
-        long bytes = unacknowledged.bytes();
-        for (BacklogEstimate.Position lane : lanes) {
-            if (lane.commit() < now.commitId() || lane.document() != null) {
-                BacklogEstimate unsent = BacklogEstimate.beyond(now, lane, storeId, SyncThreshold.LAG_DOCUMENTS);
-                documents += unsent.documents();
-                bytes += unsent.bytes();
-            }
-        }
-        return new BacklogEstimate(documents, bytes);
     }
 
     /** The row of {@code system:sync_peers}. */

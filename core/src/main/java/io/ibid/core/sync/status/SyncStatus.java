@@ -3,10 +3,10 @@ package io.ibid.core.sync.status;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.PeerProgress;
-import io.ibid.core.sync.send.BacklogEstimate;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.threshold.SyncThreshold;
@@ -60,6 +60,7 @@ public final class SyncStatus {
             List<AddressStatus> addresses,
             List<SubscriptionStatus> subscriptions,
             PeerAccess ownAccess,
+            SyncScopes scopes,
             SyncTotals traffic) {
         List<PeerStatus> peers() {
             return entries.stream().map(PeerEntry::status).toList();
@@ -102,6 +103,7 @@ public final class SyncStatus {
                 List.of(),
                 List.of(),
                 ownAccess(host),
+                host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
         refresh();
     }
@@ -126,6 +128,7 @@ public final class SyncStatus {
                         .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
                         .toList(),
                 ownAccess(host),
+                host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
     }
 
@@ -252,9 +255,10 @@ public final class SyncStatus {
     private List<Value.Struct> peerRows() {
         Snapshot current = snapshot;
         try (Published now = host.published()) {
+            LagCounter lag = new LagCounter(now, current.scopes());
             return AddressStatus.merge(
                     peers(current, now).stream()
-                            .map(peer -> peer.row(now, peer.backlog(now)))
+                            .map(peer -> peer.row(now, lag.backlog(peer)))
                             .toList(),
                     current.addresses());
         }
@@ -273,14 +277,13 @@ public final class SyncStatus {
     public List<Value.Struct> peerOverview() {
         Snapshot current = snapshot;
         List<Value.Struct> rows = new ArrayList<>();
-        long counted = 0;
         try (Published now = host.published()) {
             List<PeerStatus> peers = new ArrayList<>(peers(current, now));
             peers.sort(Comparator.comparing(peer -> peer.session() == null));
+            LagCounter lag = new LagCounter(now, snapshot.scopes());
             for (PeerStatus peer : peers) {
-                BacklogEstimate backlog = SyncThreshold.LAG_DOCUMENTS.isReachedBy(counted) ? null : peer.backlog(now);
-                counted += backlog == null ? 0 : backlog.documents();
-                rows.add(peer.row(now, backlog));
+                rows.add(peer.row(
+                        now, SyncThreshold.LAG_DOCUMENTS.isReachedBy(lag.examined()) ? null : lag.backlog(peer)));
             }
         }
         return rows;

@@ -1,0 +1,95 @@
+package io.ibid.core.sync.status;
+
+import static io.ibid.core.threshold.SyncThreshold.LAG_DOCUMENTS;
+
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.Recipient;
+import io.ibid.core.sync.send.BacklogEstimate;
+import io.ibid.core.sync.shared.Selection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the documents that remote peers lack and would receive, by sync scopes, their permissions and their subscriptions. It serves one
+ * listing of peers, and bounds the work for it. One thread.
+ */
+final class LagCounter {
+
+    private final Published now;
+    private final SyncScopes scopes;
+    private long examined;
+    private long recordsRead;
+
+    LagCounter(Published now, SyncScopes scopes) {
+        this.now = now;
+        this.scopes = scopes;
+    }
+
+    /** The changed documents that all counts so far have looked at. */
+    long examined() {
+        return examined;
+    }
+
+    /** Null if the peer's subscriptions are unknown, or if the count has stopped at its limit before it found a document for the peer. */
+    @Nullable
+    BacklogEstimate backlog(PeerStatus peer) {
+        PeerStatus.SessionCounters session = peer.session();
+        if (session == null && peer.lanes().isEmpty()) {
+            return null;
+        }
+        BacklogEstimate total = session == null ? BacklogEstimate.NOTHING : session.unacknowledged();
+        long examinedBefore = examined;
+        for (BacklogEstimate.Position lane : peer.lanes()) {
+            if (lane.commit() < now.commitId() || lane.document() != null) {
+                BacklogEstimate unsent = BacklogEstimate.beyond(
+                        now,
+                        inScope(lane, peer),
+                        peer.storeId(),
+                        LAG_DOCUMENTS,
+                        key -> receives(peer.recipient(), key));
+                total = new BacklogEstimate(total.documents() + unsent.documents(), total.bytes() + unsent.bytes());
+            }
+        }
+        return total.documents() == 0 && LAG_DOCUMENTS.isReachedBy(examined - examinedBefore) ? null : total;
+    }
+
+    /** Leaves out the small peer info too, of which a device receives only its own. */
+    private BacklogEstimate.Position inScope(BacklogEstimate.Position lane, PeerStatus peer) {
+        SortedSet<String> collections = new TreeSet<>(
+                lane.collections() != null
+                        ? lane.collections()
+                        : now.collections().stream()
+                                .filter(DocumentKey::isOfUsers)
+                                .toList());
+        collections.removeIf(name ->
+                name.equals(DocumentKey.SMALL_PEER_INFO) || !scopes.of(name).admits(peer.isServer()));
+        return new BacklogEstimate.Position(collections, lane.commit(), lane.document());
+    }
+
+    /** A condition needs the document itself. When enough of those were read, every further document counts as selected. */
+    private boolean receives(@Nullable Recipient recipient, DocumentKey key) {
+        examined++;
+        if (recipient == null) {
+            return true;
+        }
+        if (!recipient.remote().grant().permissions().mayRead(key.collection(), key.id())) {
+            return false;
+        }
+        List<SubscriptionQuery> queries = recipient.queries().stream()
+                .filter(query -> query.collection().equals(key.collection()))
+                .toList();
+        if (queries.isEmpty()
+                || queries.stream().anyMatch(SubscriptionQuery::isUnfiltered)
+                || LAG_DOCUMENTS.isReachedBy(recordsRead++)) {
+            return true;
+        }
+        Record record = now.record(key);
+        return record != null && queries.stream().anyMatch(query -> Selection.selects(query, record));
+    }
+}
