@@ -45,15 +45,30 @@ final class DuplicateLinks {
     }
 
     static boolean hasWorse(Session session, RemotePeer remote, List<Session> ofPeer) {
-        return ofPeer.stream().anyMatch(other -> !other.isEnded() && replaces(session, other, remote));
+        return ofPeer.stream()
+                .anyMatch(other ->
+                        !other.isEnded() && (replaces(session, other, remote) || isRedial(session, other, remote)));
     }
 
     static void replaceWorse(Session session, RemotePeer remote, List<Session> ofPeer) {
         for (Session other : ofPeer) {
             if (replaces(session, other, remote)) {
                 other.fail(FaultCode.DUPLICATE, REPLACED);
+            } else if (isRedial(session, other, remote)) {
+                other.fail(FaultCode.DUPLICATE, DUPLICATE);
             }
         }
+    }
+
+    /** A dialer admits a second link only if the first is dead at its end. That one is half open here, and holds what the new one resumes. */
+    private static boolean isRedial(Session newer, Session older, RemotePeer remote) {
+        RemotePeer olderRemote = older.remote();
+        return older.isOpen()
+                && !older.link().isDialler()
+                && !newer.link().isDialler()
+                && older.link().profile() == newer.link().profile()
+                && olderRemote != null
+                && olderRemote.storeId().equals(remote.storeId());
     }
 
     /** A remote peer that does not rank links goes by the keys alone when each peer has dialed one of them. */

@@ -1,5 +1,7 @@
 package io.ibid.core.threshold;
 
+import io.ibid.core.sync.reconcile.Range;
+
 /** Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw from. */
 public enum SyncThreshold implements Threshold {
     // ---- dialing and penalties
@@ -134,6 +136,10 @@ public enum SyncThreshold implements Threshold {
     BACKLOG_COMMITS(Range.tunable(4_096, 2, 8)),
     /** Documents that a lane remembers by name: those that left a query, those that entered one, and those sent out of turn, each. */
     TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
+    /** The size beyond which a lane remembers that it has sent a document, and sends only its further changes in the same unit. */
+    TRACKED_DOCUMENT_BYTES(Range.tunable(16 << 10, 0, 200)),
+    /** The entries that a lane holds back to compare them with a run that the receiver has staged. */
+    COMPARED_RUN_BYTES(Range.tunable(8 << 20, 100, 4_000)),
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
     /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
@@ -163,7 +169,13 @@ public enum SyncThreshold implements Threshold {
     SHARED_UNIT_BYTES(Range.tunable(16 << 10, 20, 200)),
     /** Senders whose newest resume token is kept in memory. */
     CACHED_TOKENS(Range.limit(1_000)),
-    /** How long an interrupted backfill stays staged for the next session. */
+    /** The least size at which a lane begins another segment. An interrupted transfer sends a segment again if one of its documents has changed. */
+    SEGMENT_BYTES(Range.tunable(16 << 10, 1, 400)),
+    /** Segments of interrupted sessions that one STAGED names. */
+    REUSABLE_SEGMENTS(Range.tunable(2_048, 4, 64)),
+    /** The size of those segments. A session hashes the new ones before it sends RESUME. */
+    REUSABLE_BYTES(Range.tunable(256 << 20, 1_000, 64_000)),
+    /** How long an interrupted transfer stays staged for the next session. */
     INTERRUPTED_BACKFILL_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
     /** How long other peers wait for a progressive initial sync whose server is away. */
     PROGRESSIVE_SYNC_WAIT_MS(Range.limit(60_000)),

@@ -33,9 +33,9 @@ public record RemotePeer(
         return has(Message.Hello.LZ4);
     }
 
-    /** Whether it accepts backfills on lanes of their own. */
-    public boolean supportsLanes() {
-        return has(Message.Hello.LANES);
+    /** Whether it resumes every transfer, and not only backfills. */
+    public boolean resumesTransfers() {
+        return has(Message.Hello.RESUMES);
     }
 
     /** Whether it can be asked to send digests instead of changes. */

@@ -23,6 +23,7 @@ final class FlowControl {
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final UnitApplier unit;
+    private final ReusableSegments reusable;
     private final StagingQuota quota;
 
     /** Since when the live lane has taken space of a full quota without a CUT, on the monotonic clock. */
@@ -31,7 +32,8 @@ final class FlowControl {
     private boolean hasLoggedPause;
     private Timers.@Nullable Timer poll;
 
-    FlowControl(ReceiveContext context, ReceiveLanes lanes, UnitApplier unit) {
+    FlowControl(ReceiveContext context, ReceiveLanes lanes, UnitApplier unit, ReusableSegments reusable) {
+        this.reusable = reusable;
         this.context = context;
         this.lanes = lanes;
         this.unit = unit;
@@ -40,6 +42,10 @@ final class FlowControl {
 
     /** Sends the CREDIT messages that are due. Called when changes have arrived or were flushed. */
     void grantCredit() {
+        if (quota.isFull()) {
+            context.registry().interrupted().discardAll();
+            reusable.discard();
+        }
         if (overflowsStaging()) {
             disconnect();
             return;

@@ -184,11 +184,10 @@ final class HeldResponder {
                 }
             }
             for (Segment segment : staged) {
-                try (Segment.Scan scan = segment.scan()) {
-                    for (IncomingUnit.Staged entry = scan.next(); entry != null; entry = scan.next()) {
-                        if (entry.key().collection().equals(collection) && !visitor.test(hash.hash(entry.key()))) {
-                            return;
-                        }
+                Segment.Scan scan = segment.scan();
+                for (IncomingUnit.Staged entry = scan.next(); entry != null; entry = scan.next()) {
+                    if (entry.key().collection().equals(collection) && !visitor.test(hash.hash(entry.key()))) {
+                        return;
                     }
                 }
             }

@@ -169,6 +169,11 @@ final class LocalSubscriptions {
         return subscription != null && subscription.isWanted();
     }
 
+    /** Whether changes for a cancelled query may have arrived since the last applied unit. */
+    boolean hasCancelled() {
+        return !subscriptions.stream().allMatch(Subscription::isWanted);
+    }
+
     /** Whether any SUBS of this session has used the id. */
     boolean wasSent(long id) {
         return id == Message.Query.EVERYTHING ? wantsEverything : id <= lastId;
@@ -202,7 +207,7 @@ final class LocalSubscriptions {
 
     /** Drops the queries that only earlier revisions held, since the sender will not name those revisions again. */
     void dropRevisionsBefore(long someRevision) {
-        if (!subscriptions.stream().allMatch(Subscription::isWanted)) {
+        if (hasCancelled()) {
             subscriptions = subscriptions.stream()
                     .filter(subscription -> subscription.removedIn > someRevision)
                     .toList();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ final class ReceiveLane {
         ABANDONED,
         /** Its CUT has arrived, and its changes belong to the unit. */
         COMPLETE,
-        /** The session has ended first, and its changes belong to an {@link InterruptedBackfill}. */
+        /** The session has ended first, and its changes belong to an {@link InterruptedLane}. */
         INTERRUPTED;
 
         @Override
@@ -65,6 +66,9 @@ final class ReceiveLane {
     /** Of a resumed backfill: the documents that an earlier session has named in NEED, and that must be sent again. */
     private List<Message.NeededDocument> needed = List.of();
 
+    /** Whether no entry has ended in the last CHUNK. */
+    private boolean isInLargeEntry;
+
     ReceiveLane(int number, Staging staging, CreditWindow credit) {
         this.number = number;
         this.staging = staging;
@@ -91,21 +95,25 @@ final class ReceiveLane {
         phase = phase.transitionTo(isProgressive ? Phase.PROGRESSIVE : Phase.STAGING, this);
     }
 
-    /** Continues the backfill of an earlier session. */
-    void resume(InterruptedBackfill backfill) {
-        staging.prepend(backfill.segments());
-        staging.setCheckpoint(backfill.checkpoint());
-        tags = backfill.tags();
-        needed = List.copyOf(backfill.needed());
+    /** Continues the lane of an earlier session. */
+    void resume(InterruptedLane earlier) {
+        staging.prepend(earlier.segments());
+        staging.setCheckpoint(earlier.checkpoint());
+        tags = earlier.tags();
+        needed = List.copyOf(earlier.needed());
     }
 
     /** @param currentTags the sender's filter tags, including those of this CHUNK */
     void stage(Message.Chunk chunk, SortedMap<String, Long> currentTags) {
         credit.consume(chunk.length());
         staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
-        if (phase != Phase.ABANDONED && !chunk.entries().isEmpty()) {
-            staging.add(chunk.entries());
-        }
+        List<Message.Entry> entries = phase == Phase.ABANDONED ? List.of() : chunk.entries();
+        // In a block of its own, a large entry stays reusable when a document behind it changes.
+        int large = isInLargeEntry && entries.size() > 1 ? 1 : 0;
+        Stream.of(entries.subList(0, large), entries.subList(large, entries.size()))
+                .filter(block -> !block.isEmpty())
+                .forEach(staging::add);
+        isInLargeEntry = chunk.entries().isEmpty();
         staging.endChunk(chunk.length());
         if (chunk.checkpoint() != null) {
             if (!currentTags.equals(tags)) {
@@ -113,6 +121,16 @@ final class ReceiveLane {
             }
             staging.setCheckpoint(chunk.checkpoint());
             tags = currentTags;
+        }
+    }
+
+    /** Stages a segment of an earlier session as if its entries had arrived now. */
+    void reuse(Segment segment, long readAt) {
+        staging.setReadAt(readAt, phase == Phase.PROGRESSIVE);
+        if (phase == Phase.ABANDONED) {
+            segment.discard();
+        } else {
+            staging.reuse(segment);
         }
     }
 
@@ -157,14 +175,45 @@ final class ReceiveLane {
      * @param keys those of its queries that are still wanted
      * @return its changes, and what another session could resume if this one ends before they are committed
      */
-    InterruptedBackfill complete(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> currentTags) {
+    InterruptedLane complete(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> currentTags) {
         phase = phase.transitionTo(Phase.COMPLETE, this);
-        return new InterruptedBackfill(
+        return new InterruptedLane(
                 resumable == Resumable.NEVER ? Collections.emptySortedSet() : keys,
                 new ArrayList<>(staging.takeAll()),
-                new Message.Checkpoint(cut.commit(), null, cut.commit(), cut.chain()),
+                checkpointOf(cut),
                 currentTags,
-                new ArrayList<>());
+                new ArrayList<>(),
+                0);
+    }
+
+    /** Of the live lane: removes and returns the changes that the CUT closes. */
+    List<Segment> cut(Message.Cut cut, SortedMap<String, Long> currentTags) {
+        List<Segment> closed = staging.takeAll();
+        staging.setCheckpoint(checkpointOf(cut));
+        tags = currentTags;
+        return closed;
+    }
+
+    private static Message.Checkpoint checkpointOf(Message.Cut cut) {
+        return new Message.Checkpoint(cut.commit(), null, cut.commit(), cut.chain());
+    }
+
+    /**
+     * Of the live lane, at the end of the session: returns what it has brought since the token, or null if no checkpoint covers any of that.
+     * Entries that a NEED has dropped count again, so the next CUT finds out which of them still lack their base.
+     *
+     * @param closed its segments that a CUT has closed
+     */
+    @Nullable
+    InterruptedLane interruptAfter(ResumeToken token, List<Segment> closed) {
+        Message.Checkpoint checkpoint = staging.checkpoint();
+        if (checkpoint == null || checkpoint.commit() <= token.commit()) {
+            return null;
+        }
+        List<Segment> segments = Stream.concat(closed.stream(), staging.seal().stream())
+                .map(Segment::share)
+                .toList();
+        return new InterruptedLane(token.complete(), segments, checkpoint, tags, List.of(), token.commit());
     }
 
     /**
@@ -174,13 +223,13 @@ final class ReceiveLane {
      * @return null if the backfill has to start over
      */
     @Nullable
-    InterruptedBackfill interrupt(SortedSet<QueryKey> keys) {
+    InterruptedLane interrupt(SortedSet<QueryKey> keys) {
         Message.Checkpoint checkpoint = staging.checkpoint();
         if (checkpoint == null || resumable == Resumable.NEVER || phase == Phase.ABANDONED || keys.isEmpty()) {
             return null;
         }
         phase = phase.transitionTo(Phase.INTERRUPTED, this);
-        return new InterruptedBackfill(keys, staging.takeAll(), checkpoint, tags, needed);
+        return new InterruptedLane(keys, staging.takeAll(), checkpoint, tags, needed, 0);
     }
 
     @Override

@@ -1,16 +1,19 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.ResumeToken;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns all changes of one session that are not applied yet: those on the open lanes, and the unit that a CUT has closed. Loop only.
@@ -30,7 +33,7 @@ final class ReceiveLanes {
     private List<Segment> unit = List.of();
 
     /** The backfills in the unit, in the form in which another session could resume them. */
-    private List<InterruptedBackfill> unitBackfills = List.of();
+    private List<InterruptedLane> unitBackfills = List.of();
 
     /** Whether a lane has carried the query for all collections before. */
     private boolean hasOpenedEverything;
@@ -114,13 +117,13 @@ final class ReceiveLanes {
         unit = new ArrayList<>(unit);
         if (cut.backfillLane() != LIVE) {
             ReceiveLane lane = get(cut.backfillLane(), "CUT");
-            InterruptedBackfill backfill = lane.complete(queries.keysOf(lane.queries()), cut, tags);
+            InterruptedLane backfill = lane.complete(queries.keysOf(lane.queries()), cut, tags);
             unitBackfills =
                     Stream.concat(unitBackfills.stream(), Stream.of(backfill)).toList();
             open.remove(cut.backfillLane());
             unit.addAll(backfill.segments());
         }
-        unit.addAll(get(LIVE, "CUT").staging().takeAll());
+        unit.addAll(get(LIVE, "CUT").cut(cut, tags));
     }
 
     List<Segment> unit() {
@@ -160,10 +163,29 @@ final class ReceiveLanes {
 
     // ---- the end of the session
 
-    /** No backfill received so far can be resumed: staged changes were lost, or documents that the sender believes we hold were evicted. */
+    /** Voids the checkpoints of all backfills, because documents that the sender believes we hold were evicted. */
     void forbidResume() {
         backfills().forEach(ReceiveLane::forbidResume);
-        unitBackfills = List.of();
+        unitBackfills =
+                unitBackfills.stream().map(InterruptedLane::withoutQueries).toList();
+    }
+
+    /** Returns the live lane in the form in which another session can resume it, or null if its checkpoint does not speak for the token's queries. */
+    @Nullable
+    InterruptedLane interruptLive(ResumeToken token) {
+        ReceiveLane live = open.find(LIVE);
+        if (live == null || token.commit() == 0 || token.complete().isEmpty()) {
+            return null;
+        }
+        // It has carried changes for other queries too.
+        if (!unitBackfills.isEmpty() || queries.hasCancelled()) {
+            return null;
+        }
+        // A sync scope has opened, and moved some of the queries to a backfill.
+        if (!Collections.disjoint(queries.keysOf(backfillQueries()), token.complete())) {
+            return null;
+        }
+        return live.interruptAfter(token, unit);
     }
 
     /**
@@ -172,16 +194,16 @@ final class ReceiveLanes {
      * @param isWriting whether the writer has the unit or a progressive batch. Its outcome is unknown, so neither the unit's backfills nor a
      *     progressive one are kept.
      */
-    List<InterruptedBackfill> interruptBackfills(boolean isWriting) {
-        List<InterruptedBackfill> interrupted = new ArrayList<>();
+    List<InterruptedLane> interruptBackfills(boolean isWriting) {
+        List<InterruptedLane> interrupted = new ArrayList<>();
         for (ReceiveLane lane : backfills()) {
-            InterruptedBackfill backfill =
+            InterruptedLane backfill =
                     isWriting && lane.isProgressive() ? null : lane.interrupt(queries.keysOf(lane.queries()));
             if (backfill != null) {
                 interrupted.add(backfill);
             }
         }
-        for (InterruptedBackfill backfill : unitBackfills) {
+        for (InterruptedLane backfill : unitBackfills) {
             if (!isWriting && !backfill.queries().isEmpty()) {
                 unit.removeAll(backfill.segments());
                 interrupted.add(backfill);

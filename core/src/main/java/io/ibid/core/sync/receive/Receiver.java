@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
@@ -13,10 +14,13 @@ import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SessionKey;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -32,8 +36,8 @@ public final class Receiver {
 
     private enum Phase implements CheckedPhase<Phase> {
         NEW,
-        /** A scan looks for the evictions since the resume token, which RESUME must name. */
-        READING_EVICTIONS,
+        /** Workers look for the evictions since the resume token, and hash what an earlier session has staged. */
+        PREPARING,
         /** SUBS and RESUME are sent. The sender may still reject the token with RESET. */
         AWAITING_RESUME_OK,
         /** The live lane is open. */
@@ -43,8 +47,8 @@ public final class Receiver {
         @Override
         public boolean canBecome(Phase next) {
             return switch (this) {
-                case NEW -> next == READING_EVICTIONS || next == CLOSED;
-                case READING_EVICTIONS -> next == AWAITING_RESUME_OK || next == CLOSED;
+                case NEW -> next == PREPARING || next == CLOSED;
+                case PREPARING -> next == AWAITING_RESUME_OK || next == CLOSED;
                 case AWAITING_RESUME_OK -> next == STREAMING || next == CLOSED;
                 case STREAMING -> next == CLOSED;
                 case CLOSED -> false;
@@ -63,7 +67,9 @@ public final class Receiver {
     private final IncomingSetAside setAside;
     private final StagingStorage.Allowance memory;
     private final ReceiveLanes lanes;
-    private final BackfillOffers offers;
+    private final FrameReader in;
+    private final CheckpointOffers offers;
+    private final ReusableSegments reusable;
     private final UnitWriter writer;
     private final UnitApplier unit;
     private final ProgressiveApplier progressive;
@@ -77,9 +83,17 @@ public final class Receiver {
 
     /** Whether new subscriptions wait for the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
+    /** Whether the sender may still reuse staged changes after the ACK of its last CUT. */
+    private boolean cutLeavesBackfillOpen;
 
     public Receiver(
-            SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, SessionKey key) {
+            SyncHost host,
+            ReceiverRegistry registry,
+            SessionContext session,
+            RemotePeer remote,
+            SessionKey key,
+            FrameReader in) {
+        this.in = in;
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
         queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
         tokens = new TokenTracker(context);
@@ -87,12 +101,13 @@ public final class Receiver {
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
-        offers = new BackfillOffers(host.config(), queries);
+        offers = new CheckpointOffers(host.config(), queries);
+        reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
         held = new HeldResponder(context, lanes, queries, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
-        flowControl = new FlowControl(context, lanes, unit);
+        flowControl = new FlowControl(context, lanes, unit, reusable);
         reconciliation = new ReceiveReconciliation(context, queries, key);
         antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
     }
@@ -105,16 +120,43 @@ public final class Receiver {
 
     /** Loads the resume token and the evictions since then, and sends SUBS and RESUME. */
     public void start() {
-        phase = phase.transitionTo(Phase.READING_EVICTIONS, this);
+        phase = phase.transitionTo(Phase.PREPARING, this);
         context.registry().sessionStarted(context.sender(), context.session());
         Published snapshot = context.host().published();
         ResumeToken token = tokens.load(snapshot);
         startedWithoutToken = !tokens.hasPosition();
-        readEvictions(snapshot, token == null ? Long.MAX_VALUE : token.asOf(), this::resume);
+        readEvictions(
+                snapshot, token == null ? Long.MAX_VALUE : token.asOf(), evicted -> offerStaged(() -> resume(evicted)));
+    }
+
+    /** Offers what an interrupted session has staged, once its last writes to the scratch storage have finished. */
+    private void offerStaged(Runnable then) {
+        InterruptedTransfers interrupted = context.registry().interrupted();
+        if (!interrupted.contains(context.sender())) {
+            then.run();
+            return;
+        }
+        context.registry()
+                .staging()
+                .write(
+                        new Batch(),
+                        ignored -> context.session().event(() -> {
+                            InterruptedTransfer transfer = interrupted.take(context.sender());
+                            if (transfer == null) {
+                                then.run();
+                            } else {
+                                // The checkpoints stay in the registry until RESUME, since an eviction may still void
+                                // them.
+                                interrupted.keep(
+                                        context.sender(),
+                                        new InterruptedTransfer(transfer.grant(), transfer.lanes(), List.of()));
+                                reusable.offer(transfer.reusable(), then);
+                            }
+                        }));
     }
 
     /**
-     * The remote peer offers to resume a backfill from us. We may have evicted documents that it has staged, and without a token our RESUME
+     * The remote peer offers to resume a lane from us. We may have evicted documents that it has staged, and without a token our RESUME
      * names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
@@ -147,7 +189,7 @@ public final class Receiver {
         queries.update(context.wanted(), token).forEach(context.session()::send);
         // Backfills end in any order, so queries that must complete together can only resume together.
         offers.select(
-                context.registry().interrupted().take(context.sender()),
+                takeInterruptedLanes(),
                 token,
                 backfill ->
                         evicted.isEmpty() && (backfill.containsAll(wanted) || !tokens.repeatsCompleteQuery(wanted)));
@@ -158,6 +200,17 @@ public final class Receiver {
             antiEntropy.scheduleNow();
         }
         context.host().refreshStatus();
+    }
+
+    private List<InterruptedLane> takeInterruptedLanes() {
+        InterruptedTransfer transfer = context.registry().interrupted().take(context.sender());
+        if (transfer == null) {
+            return List.of();
+        }
+        transfer.reusable().forEach(Segment::discard); // of an older session that has ended just now
+        return transfer.under(context.remote().grant())
+                .withoutLanes(lane -> !Segment.areFlushed(lane.segments()))
+                .lanes();
     }
 
     private void sendResume(@Nullable ResumeToken token, List<DocumentKey> evicted) {
@@ -222,7 +275,7 @@ public final class Receiver {
             // The lane carries only a part of what these queries select; the rest is live.
             lane.forbidResume();
         }
-        InterruptedBackfill accepted = offers.takeAccepted(ok);
+        InterruptedLane accepted = offers.takeAccepted(ok);
         if (accepted != null) {
             lane.resume(accepted);
         }
@@ -237,6 +290,17 @@ public final class Receiver {
         flowControl.grantCredit();
     }
 
+    public void on(Message.Reuse reuse) {
+        ReceiveLane lane = lanes.get(reuse.lane(), "REUSE");
+        if (reuse.isPiece()) {
+            List<Message.Entry> entries = in.supplyPiece(reuse.lane(), reusable.takePiece(reuse.index()));
+            lane.stage(new Message.Chunk(reuse.lane(), 0, reuse.readAt(), Message.NO_TAGS, 0, entries), tokens.tags());
+        } else {
+            lane.reuse(reusable.takeRun(reuse.index()), reuse.readAt());
+        }
+        progressive.applyNextBatch();
+    }
+
     /** @param arrivedUpTo our commit up to which the remote peer had received our changes when it sent the CUT */
     public void on(Message.Cut cut, long arrivedUpTo) {
         if (cut.revision() > queries.revision()) {
@@ -249,6 +313,7 @@ public final class Receiver {
         requireReconciled(cut.backfillLane());
         offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
+        cutLeavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);
         unit.on(cut);
     }
 
@@ -328,20 +393,19 @@ public final class Receiver {
 
     private void onScratchFailure(Throwable failure) {
         ReceiverRegistry registry = context.registry();
-        if (phase == Phase.CLOSED) {
-            // The backfills that this session has left behind lack the entries of the failed write.
-            registry.interrupted().discardAll();
-        } else {
-            lanes.forbidResume();
-            context.session()
-                    .fail(
-                            FaultCode.BUSY,
-                            "the scratch storage cannot be written: " + failure.getMessage(),
-                            registry.storageBackoff().nextDelayMs());
-        }
+        context.session()
+                .fail(
+                        FaultCode.BUSY,
+                        "the scratch storage cannot be written: " + failure.getMessage(),
+                        registry.storageBackoff().nextDelayMs());
+        // What this session has left behind lacks the entries of the failed write.
+        registry.interrupted().discardAll();
     }
 
     private void onUnitAcknowledged() {
+        if (!cutLeavesBackfillOpen) {
+            reusable.discard();
+        }
         if (defersNewQueries) {
             onSubscriptionsChanged();
         }
@@ -398,18 +462,48 @@ public final class Receiver {
         }
     }
 
-    /** Ends this direction, and leaves the unfinished backfills to the next session with the same sender. Idempotent. */
+    /** Ends this direction, and leaves what it has staged to the next session with the same sender. Idempotent. */
     public void close() {
         if (phase == Phase.CLOSED) {
             return;
         }
         phase = phase.transitionTo(Phase.CLOSED, this);
         flowControl.close();
-        List<InterruptedBackfill> interrupted = lanes.interruptBackfills(writer.isBusy());
-        interrupted.addAll(offers.unanswered());
-        context.registry().sessionEnded(context.sender(), context.session(), interrupted);
+        context.registry().sessionEnded(context.sender(), context.session(), interrupt());
         unit.close();
         lanes.discardStaged();
+    }
+
+    private InterruptedTransfer interrupt() {
+        List<Segment> staged = List.of();
+        List<InterruptedLane> interrupted = new ArrayList<>(offers.unanswered());
+        if (context.remote().resumesTransfers()) {
+            staged = shareStaged();
+            ResumeToken token = tokens.current();
+            // The outcome of a unit that the writer has is unknown, and so is the token.
+            InterruptedLane live = token == null || writer.isBusy() ? null : lanes.interruptLive(token);
+            if (live != null) {
+                interrupted.add(live);
+            }
+        }
+        interrupted.addAll(lanes.interruptBackfills(writer.isBusy()));
+        return new InterruptedTransfer(context.remote().grant(), interrupted, staged);
+    }
+
+    /** The partial entries, the segments of this session, and those of earlier ones that it has not used; each once. */
+    private List<Segment> shareStaged() {
+        Staging partialEntries = newStaging(new CreditWindow(0));
+        in.takePartialEntries().forEach(partialEntries::addPartialEntry);
+        List<Segment> all = new ArrayList<>(partialEntries.takeAll());
+        lanes.sealAll().forEach(segment -> all.add(segment.share()));
+        all.addAll(reusable.takeUnused());
+        Map<Blocks, Segment> distinct = new LinkedHashMap<>();
+        for (Segment segment : all) {
+            if (distinct.putIfAbsent(segment.blocks(), segment) != null) {
+                segment.discard();
+            }
+        }
+        return List.copyOf(distinct.values());
     }
 
     // ---- status

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 public final class ReceiverRegistry {
     private final TokenCache tokens;
     private final StagingStorage staging;
-    private final InterruptedBackfills interrupted;
+    private final InterruptedTransfers interrupted;
     private final ProgressiveSync progressiveSync;
     private final StorageBackoff storageBackoff;
     private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
@@ -43,7 +43,7 @@ public final class ReceiverRegistry {
         this.progressiveSync = progressiveSync;
         this.staging = new StagingStorage(
                 env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
-        this.interrupted = new InterruptedBackfills(env.timers());
+        this.interrupted = new InterruptedTransfers(env.timers());
         this.storageBackoff = new StorageBackoff(env.clock());
     }
 
@@ -68,18 +68,17 @@ public final class ReceiverRegistry {
     }
 
     /**
-     * Keeps the session's backfills for the next one. On a half-open link the next session may have started long ago; then nothing would
-     * resume them, and the sender is not gone.
+     * Keeps what the session has staged for the next one. If that one has started already, nothing would resume it, and the sender is not gone.
      */
-    void sessionEnded(StoreId sender, SessionContext session, List<InterruptedBackfill> backfills) {
+    void sessionEnded(StoreId sender, SessionContext session, InterruptedTransfer transfer) {
         List<SessionContext> running = sessionsWith(sender);
         running.remove(session);
         if (running.isEmpty()) {
             sessions.remove(sender);
-            backfills.forEach(backfill -> interrupted.keep(sender, backfill));
+            interrupted.keep(sender, transfer);
             progressiveSync.onDisconnected(sender);
         } else {
-            backfills.forEach(InterruptedBackfill::discard);
+            transfer.discard();
         }
     }
 
@@ -111,12 +110,12 @@ public final class ReceiverRegistry {
         return writing.contains(sender);
     }
 
-    // ---- interrupted backfills
+    // ---- interrupted transfers
 
     /** An eviction may remove documents on which interrupted backfills build. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
-            interrupted.discardAll();
+            interrupted.restartBackfills();
         }
     }
 
@@ -128,10 +127,10 @@ public final class ReceiverRegistry {
 
     /** Discards the interrupted backfills from a store that will not connect again. */
     public void discardBackfillsFrom(StoreId sender) {
-        interrupted.take(sender).forEach(InterruptedBackfill::discard);
+        interrupted.discard(sender);
     }
 
-    InterruptedBackfills interrupted() {
+    InterruptedTransfers interrupted() {
         return interrupted;
     }
 

@@ -1,53 +1,58 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.storage.Batch;
-import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.ByteWriter;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive {@link StagedBlock}s of one lane: the first ones in memory, the rest spilled to the scratch storage. The loop fills a segment and seals it.
- * After that no entry is added, so other threads may scan it while the loop stages what follows.
+ * Consecutive entries of one lane, or the bytes of an entry that has arrived in part. The loop fills a segment and seals it. After that
+ * nothing is added, so other threads may scan it while the loop stages what follows.
  */
 final class Segment {
-    private static final byte TABLE = 'G';
-
-    private final StagingStorage.Allowance memory;
-    private final StagingStorage storage;
-
-    /** The prefix of its keys in the scratch storage. */
-    private final long id;
-
-    private final List<byte[]> inMemory = new ArrayList<>();
-    private long inMemoryBytes;
-    private long spilledCount;
-    private long bytes;
+    private final Blocks blocks;
+    private final boolean isPartialEntry;
 
     /** Null while entries may be added. */
     private @Nullable Seal seal;
-
-    /** Documents that a NEED has requested again; scans skip their entries. Replaced as a whole. */
-    private volatile SortedSet<DocumentKey> dropped = Collections.emptySortedSet();
+    /** The documents that each NEED has requested again; scans skip their entries. Replaced as a whole. */
+    private volatile List<Set<DocumentKey>> dropped = List.of();
+    /** Null until a session has offered the segment. */
+    private volatile Message.@Nullable Run run;
 
     private record Seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {}
 
-    Segment(StagingStorage.Allowance memory) {
-        this.memory = memory;
-        this.storage = memory.storage();
-        this.id = storage.newSegmentId();
+    Segment(Blocks blocks, boolean isPartialEntry) {
+        this.blocks = blocks;
+        this.isPartialEntry = isPartialEntry;
+    }
+
+    /** Another sealed segment of the same data, with no entry dropped. Each of the two must be discarded. */
+    Segment share() {
+        blocks.retain();
+        Segment shared = new Segment(blocks, isPartialEntry);
+        shared.seal = Objects.requireNonNull(seal);
+        shared.run = run;
+        return shared;
+    }
+
+    /** Whether this segment brings all entries of the other. */
+    boolean includes(Segment other) {
+        return blocks == other.blocks && dropped.isEmpty();
+    }
+
+    Blocks blocks() {
+        return blocks;
     }
 
     /** Whether all segments are sealed, and their writes to the scratch storage have finished. */
@@ -56,36 +61,14 @@ final class Segment {
     }
 
     long bytes() {
-        return bytes;
+        return blocks.bytes();
     }
 
-    /** Fails if the session's memory is used up, or if an earlier block was spilled. */
-    boolean tryAddInMemory(byte[] block) {
-        if (spilledCount > 0 || !memory.tryReserve(block.length)) {
-            return false;
-        }
-        count(block);
-        inMemory.add(block);
-        inMemoryBytes += block.length;
-        return true;
-    }
-
-    /** Adds the block to a batch, which the caller writes to the scratch storage. */
-    void spill(byte[] block, Batch batch) {
-        count(block);
-        batch.put(scratchKey(spilledCount++), block);
-    }
-
-    private void count(byte[] block) {
+    void add(byte[] block, Supplier<Batch> spill) {
         if (seal != null) {
-            throw new AssertionError("an entry was added to the sealed segment " + id);
+            throw new AssertionError("a block was added to a sealed segment");
         }
-        bytes += block.length;
-        storage.quota().add(block.length);
-    }
-
-    private byte[] scratchKey(long index) {
-        return new ByteWriter(17).u8(TABLE).fixed64(id).fixed64(index).toByteArray();
+        blocks.add(block, spill);
     }
 
     /** @param isFlushed tells whether the spilled entries are written */
@@ -98,31 +81,54 @@ final class Segment {
         return Objects.requireNonNull(seal).readAt;
     }
 
-    /** How far the backfill has come with this sealed segment and all before it; null if unknown. */
+    /** How far the lane has come with this sealed segment and all before it; null if unknown. */
     Message.@Nullable Checkpoint checkpoint() {
         return Objects.requireNonNull(seal).checkpoint;
     }
 
-    void drop(SortedSet<DocumentKey> documents) {
-        SortedSet<DocumentKey> all = new TreeSet<>(dropped);
-        all.addAll(documents);
-        dropped = Collections.unmodifiableSortedSet(all);
+    void drop(Set<DocumentKey> documents) {
+        dropped = Stream.concat(dropped.stream(), Stream.of(documents)).toList();
     }
 
-    /** Frees its memory, its quota and its entries in the scratch storage. Called once. */
-    void discard() {
-        memory.release(inMemoryBytes);
-        storage.quota().remove(bytes);
-        long next = 0;
-        while (next < spilledCount) {
-            Batch batch = new Batch();
-            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilledCount - next);
-            while (next < end) {
-                batch.removeOnce(scratchKey(next++));
+    private boolean isDropped(DocumentKey key) {
+        for (Set<DocumentKey> documents : dropped) {
+            if (documents.contains(key)) {
+                return true;
             }
-            // Entries that cannot be removed are gone at the next start.
-            storage.write(batch, failure -> {});
         }
+        return false;
+    }
+
+    /** Called once. */
+    void discard() {
+        blocks.release();
+    }
+
+    boolean isPartialEntry() {
+        return isPartialEntry;
+    }
+
+    /** Off the loop. */
+    byte[] partialEntry() {
+        return blocks.read(0);
+    }
+
+    /** Names all its entries for STAGED. Off the loop. */
+    Message.Run run() {
+        Message.Run known = run;
+        if (known == null) {
+            Scan scan = scan();
+            ContentHash.OfEntries hash = new ContentHash.OfEntries();
+            for (IncomingUnit.Staged entry = scan.nextIncludingDropped();
+                    entry != null;
+                    entry = scan.nextIncludingDropped()) {
+                hash.add(entry.key(), entry.delta());
+            }
+            IncomingUnit.Staged first = scan.get(0);
+            known = new Message.Run(ContentHash.ofVersion(first.key(), first.vv()), scan.nextIndex, hash.finish());
+            run = known;
+        }
+        return known;
     }
 
     Scan scan() {
@@ -130,12 +136,11 @@ final class Segment {
     }
 
     /** One scan of the entries, in the order of their arrival. */
-    final class Scan implements AutoCloseable {
+    final class Scan {
         /** The number of each block that the scan has reached, by the index of its first entry. */
         private final TreeMap<Integer, Integer> reached = new TreeMap<>();
 
         private int nextIndex;
-        private @Nullable Snapshot snapshot;
 
         /** The block that holds the last entry, and the index of its first one. */
         private @Nullable StagedBlock block;
@@ -149,7 +154,7 @@ final class Segment {
 
         IncomingUnit.@Nullable Staged next() {
             IncomingUnit.Staged staged = nextIncludingDropped();
-            while (staged != null && dropped.contains(staged.key())) {
+            while (staged != null && isDropped(staged.key())) {
                 staged = nextIncludingDropped();
             }
             return staged;
@@ -158,25 +163,15 @@ final class Segment {
         private IncomingUnit.@Nullable Staged nextIncludingDropped() {
             if (block == null || nextIndex == blockStart + block.size()) {
                 int number = reached.size();
-                if (number == inMemory.size() + spilledCount) {
+                if (number == blocks.size()) {
+                    block = null;
                     return null;
                 }
-                block = read(number);
+                block = new StagedBlock(blocks.read(number));
                 blockStart = nextIndex;
                 reached.put(blockStart, number);
             }
             return block.get(nextIndex++ - blockStart);
-        }
-
-        private StagedBlock read(int number) {
-            if (number < inMemory.size()) {
-                return new StagedBlock(inMemory.get(number));
-            }
-            if (snapshot == null) {
-                snapshot = storage.snapshot();
-            }
-            byte[] spilled = snapshot.get(scratchKey(number - inMemory.size()));
-            return new StagedBlock(Objects.requireNonNull(spilled, "a staged block is missing in the scratch storage"));
         }
 
         /** The index of the entry that {@link #next} has returned last. Dropped entries have indexes too. */
@@ -188,17 +183,15 @@ final class Segment {
         IncomingUnit.Staged get(int index) {
             Map.Entry<Integer, Integer> start = reached.floorEntry(index);
             if (earlier == null || earlierStart != start.getKey()) {
-                earlier = read(start.getValue());
+                earlier = new StagedBlock(blocks.read(start.getValue()));
                 earlierStart = start.getKey();
             }
             return earlier.get(index - earlierStart);
         }
 
-        @Override
-        public void close() {
-            if (snapshot != null) {
-                snapshot.close();
-            }
+        /** Frees the block that {@link #get} has read. */
+        void releaseEarlier() {
+            earlier = null;
         }
     }
 }

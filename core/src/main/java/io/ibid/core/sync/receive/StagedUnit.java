@@ -146,6 +146,9 @@ final class StagedUnit implements IncomingUnit {
 
         private final List<Segment.Scan> opened = new ArrayList<>();
         private @Nullable Stretch last;
+        /** The only segment that keeps a block for {@link #again}. */
+        private Segment.@Nullable Scan reread;
+
         private int segmentIndex;
         private int position;
 
@@ -173,12 +176,16 @@ final class StagedUnit implements IncomingUnit {
         @Override
         public Staged again(int earlier) {
             Stretch stretch = stretches.floorEntry(earlier).getValue();
+            if (reread != null && reread != stretch.segment) {
+                reread.releaseEarlier();
+            }
+            reread = stretch.segment;
             return stretch.segment.get(earlier + stretch.shift);
         }
 
         @Override
         public void close() {
-            opened.forEach(Segment.Scan::close);
+            opened.clear();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * storage, so a slow disk slows the sender down. Loop only.
  */
 final class Staging {
+    /** A segment holds this fraction of what was staged before it, so their number grows with the logarithm of the size. */
+    private static final int SEGMENTS_PER_SIZE = 128;
+
     private final StagingStorage.Allowance memory;
     private final CreditWindow credit;
     private final Runnable onFlushed;
@@ -33,7 +37,7 @@ final class Staging {
     /** The sender's commit at which the latest entries were read. */
     private long readAt;
 
-    /** How far the sender has come with the backfill; null if unknown. */
+    /** How far the sender has come with the lane; null if unknown. */
     private Message.@Nullable Checkpoint checkpoint;
 
     /**
@@ -54,7 +58,7 @@ final class Staging {
      */
     void setReadAt(long commit, boolean splitsByCommit) {
         if (splitsByCommit && commit != readAt) {
-            seal();
+            sealOpen();
         }
         readAt = commit;
     }
@@ -67,16 +71,39 @@ final class Staging {
         checkpoint = next;
     }
 
-    /** Adds the entries of one CHUNK. */
+    /** Adds entries as one block. */
     void add(List<Message.Entry> entries) {
         byte[] block = memory.storage().encoder().encode(entries);
-        if (open == null) {
-            open = new Segment(memory);
+        long segmentBytes = Math.max(SyncThreshold.SEGMENT_BYTES.value(), sealedBytes / SEGMENTS_PER_SIZE);
+        if (open != null && SyncThreshold.SEGMENT_BYTES.observe(open.bytes() + block.length > segmentBytes)) {
+            sealOpen();
         }
-        if (!open.tryAddInMemory(block)) {
-            pending = pending == null ? new Batch() : pending;
-            open.spill(block, pending);
+        open = open == null ? new Segment(new Blocks(memory), false) : open;
+        open.add(block, this::pendingBatch);
+    }
+
+    /** Adds the bytes of an entry whose end did not arrive. */
+    void addPartialEntry(byte[] bytes) {
+        sealOpen();
+        open = new Segment(new Blocks(memory), true);
+        open.add(bytes, this::pendingBatch);
+    }
+
+    /** Continues with a segment of an earlier session, unless the lane has resumed with it. */
+    void reuse(Segment segment) {
+        if (sealed.stream().anyMatch(staged -> staged.includes(segment))) {
+            segment.discard();
+            return;
         }
+        sealOpen();
+        segment.seal(readAt, checkpoint, () -> true);
+        sealed.add(segment);
+        sealedBytes += segment.bytes();
+    }
+
+    private Batch pendingBatch() {
+        pending = pending == null ? new Batch() : pending;
+        return pending;
     }
 
     /** All entries of a CHUNK of this length were added. */
@@ -118,6 +145,11 @@ final class Staging {
 
     /** Seals the open segment and returns all segments. Later entries go into a new one. */
     List<Segment> seal() {
+        sealOpen();
+        return List.copyOf(sealed);
+    }
+
+    private void sealOpen() {
         Segment segment = open;
         if (segment != null) {
             long lastWrite = writesStarted + (pending == null ? 0 : 1);
@@ -126,7 +158,6 @@ final class Staging {
             sealedBytes += segment.bytes();
             open = null;
         }
-        return List.copyOf(sealed);
     }
 
     /** Removes and returns all segments. */

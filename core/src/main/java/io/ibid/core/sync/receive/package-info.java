@@ -20,8 +20,8 @@
  *
  * <h2>When a link breaks during a backfill</h2>
  *
- * The staged segments and the sender's last checkpoint become an {@code InterruptedBackfill}, which the next session offers in its RESUME.
- * {@code BackfillOffers} describes the steps, and the cases in which a backfill starts over.
+ * The staged segments and the sender's last checkpoint become an {@code InterruptedLane}, which the next session offers in its RESUME.
+ * {@code CheckpointOffers} describes the steps, and the cases in which a backfill starts over.
  *
  * <h2>Beside that path</h2>
  *

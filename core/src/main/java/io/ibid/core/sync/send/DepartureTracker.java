@@ -45,7 +45,7 @@ final class DepartureTracker {
 
     private boolean isTracked(String collection) {
         for (SendLane lane : lanes.all()) {
-            if (lane.subscriptions().selectsPartOf(collection)) {
+            if (lane.subscriptions().hasConditionOn(collection)) {
                 return true;
             }
         }
@@ -81,27 +81,17 @@ final class DepartureTracker {
         Record before = commit.before().record(key);
         Record after = commit.after().record(key);
         for (SendLane lane : lanes.all()) {
-            if (lane.subscriptions().selectsPartOf(collection)) {
-                boolean wasSelected = lane.subscriptions().selects(collection, before);
-                boolean isSelected = lane.subscriptions().selects(collection, after);
-                if (wasSelected && !isSelected && !context.isAblated(Ablation.Switch.NODEPART)) {
-                    enqueueDeparture(lane, key);
-                } else if (isSelected && !wasSelected) {
-                    lane.noteArrival(key);
-                }
+            LaneSubscriptions subscriptions = lane.subscriptions();
+            if (subscriptions.isDeparture(collection, before, after) && !context.isAblated(Ablation.Switch.NODEPART)) {
+                lane.enqueueRepair(key);
+                // A progressive backfill is applied first, and drops the departure of a document that a repair on the
+                // live lane then brings.
+                lanes.live().enqueueRepair(key);
+            } else if (subscriptions.selects(collection, after)
+                    && !subscriptions.selects(collection, before)
+                    && subscriptions.hasConditionOn(collection)) {
+                lane.noteArrival(key);
             }
-        }
-    }
-
-    /**
-     * The live lane carries repairs for the subscriptions of all lanes. A progressive backfill is applied before them, and drops the departure of
-     * a document that is not there yet. So the departure must follow such a repair on the live lane too.
-     */
-    private void enqueueDeparture(SendLane lane, DocumentKey key) {
-        lane.enqueueRepair(key);
-        SendLane live = lanes.live();
-        if (lane != live && live.mayHaveSentQueued(key)) {
-            live.enqueueRepair(key);
         }
     }
 

@@ -51,9 +51,6 @@ final class LaneSubscriptions {
     /** The collections that are reopened, until the next CUT. */
     private Set<String> reopened = Collections.emptySet();
 
-    /** The collections that have lost a subscription while the scan was behind, until the next CUT. */
-    private Set<String> narrowed = Collections.emptySet();
-
     // ---- membership
 
     void addAll(List<RemoteSubscription> added) {
@@ -72,16 +69,6 @@ final class LaneSubscriptions {
             index(List.copyOf(byRemoval.getOrDefault(false, List.of())));
         }
         return removed;
-    }
-
-    /** Until the next CUT, documents may have left the subscriptions that shared a collection with this removed one. */
-    void distrustDeparturesBeside(RemoteSubscription removed) {
-        SubscriptionQuery query = removed.query();
-        for (String collection : byCollection.keySet()) {
-            if (query == null || query.collection().equals(collection)) {
-                narrowed = with(narrowed, collection);
-            }
-        }
     }
 
     private void index(List<RemoteSubscription> subscriptions) {
@@ -168,6 +155,10 @@ final class LaneSubscriptions {
         return QueryTable.find(all, RemoteSubscription::id, id) != null;
     }
 
+    List<RemoteSubscription> all() {
+        return all;
+    }
+
     List<Long> ids() {
         return all.stream().map(RemoteSubscription::id).toList();
     }
@@ -187,16 +178,12 @@ final class LaneSubscriptions {
 
     void onCut(long commit) {
         reopened = Collections.emptySet();
-        narrowed = Collections.emptySet();
+
         all.forEach(subscription -> subscription.onCut(commit));
     }
 
     boolean isReconciling() {
         return all.stream().anyMatch(RemoteSubscription::isReconciling);
-    }
-
-    boolean isIncomplete() {
-        return hasReopenedCollection() || !all.stream().allMatch(RemoteSubscription::isComplete);
     }
 
     boolean hasReopenedCollection() {
@@ -277,14 +264,24 @@ final class LaneSubscriptions {
         return all.stream().allMatch(RemoteSubscription::isUnfiltered);
     }
 
-    /** Whether only a part of the collection is selected, so that documents can enter and leave. */
-    boolean selectsPartOf(String collection) {
-        for (RemoteSubscription subscription : on(collection)) {
-            if (subscription.isUnfiltered()) {
-                return false;
+    /** Whether a subscription on the collection has a condition, so that documents can enter and leave it. */
+    boolean hasConditionOn(String collection) {
+        for (RemoteSubscription subscription : naming(collection)) {
+            if (!subscription.isUnfiltered()) {
+                return true;
             }
         }
-        return covers(collection);
+        return false;
+    }
+
+    /** Whether the change takes the document out of any one subscription. The others may be cancelled before it is sent. */
+    boolean isDeparture(String collection, @Nullable Record before, @Nullable Record after) {
+        for (RemoteSubscription subscription : naming(collection)) {
+            if (before != null && subscription.selects(before) && (after == null || !subscription.selects(after))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean selects(String collection, @Nullable Record record) {
@@ -339,9 +336,7 @@ final class LaneSubscriptions {
 
     /** The earliest {@link RemoteSubscription#departuresUnknownAfter} of the collection. No document can leave the wildcard. */
     long departuresUnknownAfter(String collection) {
-        if (narrowed.contains(collection)) {
-            return since(collection);
-        }
+
         long after = Long.MAX_VALUE;
         for (RemoteSubscription subscription : naming(collection)) {
             after = reopened.contains(collection) ? 0 : Math.min(after, subscription.departuresUnknownAfter());

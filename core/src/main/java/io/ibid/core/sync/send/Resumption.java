@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the positions from which a remote peer asks to resume: a resume token, the checkpoint of an interrupted backfill, or the
+ * Validates the positions from which a remote peer asks to resume: a resume token, the checkpoint of an interrupted lane, or the
  * position of a parked subscription. A position is valid if its commit belongs to our history, no tombstone after it was purged, and our
  * filter has not changed. Stateless.
  */
@@ -67,8 +67,8 @@ final class Resumption {
         return reason == Message.Reset.Reason.CHAIN || reason == Message.Reset.Reason.AHEAD;
     }
 
-    /** Whether the interrupted backfill of these subscriptions may continue from its checkpoint. */
-    static boolean mayResumeBackfill(
+    /** Whether the interrupted lane of these subscriptions may continue from its checkpoint. */
+    static boolean mayResumeLane(
             Message.BackfillOffer backfill,
             List<RemoteSubscription> subscriptions,
             FilterTags tags,

@@ -26,6 +26,7 @@ record SendContext(
         FilterTags tags,
         RemoteEvictions evictions,
         RepairQueue repairs,
+        RemoteStaging staging,
         OutgoingSetAside setAside,
         SenderStatistics statistics,
         Runnable wake) {

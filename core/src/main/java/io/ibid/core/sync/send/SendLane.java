@@ -36,7 +36,7 @@ final class SendLane {
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable SendQueue queue;
 
-    /** While a resumed backfill rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
+    /** While a resumed lane rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
     private Message.@Nullable Checkpoint stagedUpTo;
 
     /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
@@ -105,11 +105,9 @@ final class SendLane {
         stream.discardCheckpoints();
     }
 
-    /** Continues the backfill of these subscriptions, which was interrupted in an earlier session. */
-    void resumeBackfill(List<RemoteSubscription> members, Message.BackfillOffer backfill) {
-        members.forEach(RemoteSubscription::resumeBackfill);
-        subscriptions.addAll(members);
-        Message.Checkpoint checkpoint = backfill.checkpoint();
+    /** Continues from where an earlier session was interrupted. */
+    void resume(Message.BackfillOffer offer) {
+        Message.Checkpoint checkpoint = offer.checkpoint();
         if (subscriptions.areUnfiltered()) {
             seek(checkpoint.commit(), checkpoint.document());
         } else {
@@ -117,7 +115,8 @@ final class SendLane {
             seek(subscriptions.since(), null);
             stagedUpTo = checkpoint;
         }
-        backfill.needed().forEach(this::enqueueNeeded);
+        offer.needed().forEach(this::enqueueNeeded);
+        stream.onResumed();
     }
 
     /** Starts the subscription's backfill after the commit at which it was reconciled; 0 if the remote peer has nothing. */
@@ -127,17 +126,8 @@ final class SendLane {
         rewindTo(subscriptions.hasReopenedCollection() ? 0 : reconciledAt);
     }
 
-    /**
-     * Departures are tracked for the lane as a whole. A document that left one subscription while a removed one still selected it was not
-     * queued, so the scan must find it by HELD unless it has sent it already.
-     */
-    void removeSubscriptions(List<Long> ids, long head) {
-        boolean hasSentAll = commit >= head && document == null && !subscriptions.isIncomplete();
-        List<RemoteSubscription> removed = subscriptions.removeAll(ids);
-        if (!hasSentAll) {
-            removed.forEach(subscriptions::distrustDeparturesBeside);
-        }
-        if (removed.stream().anyMatch(RemoteSubscription::isReconciling)) {
+    void removeSubscriptions(List<Long> ids) {
+        if (subscriptions.removeAll(ids).stream().anyMatch(RemoteSubscription::isReconciling)) {
             rewindTo(subscriptions.since()); // the scan has left such documents to that reconciliation
         }
     }
@@ -198,11 +188,6 @@ final class SendLane {
     /** Notes that the document has entered the subscriptions, so the remote peer probably has no base for a delta. */
     void noteArrival(DocumentKey key) {
         queue().noteArrival(key);
-    }
-
-    /** Whether the lane may have sent the document from its queue since the last CUT. */
-    boolean mayHaveSentQueued(DocumentKey key) {
-        return queue != null && queue.mayHaveSent(key);
     }
 
     /** Whether so many stale documents are queued that they must be sent before more departures are looked for. */
@@ -396,7 +381,7 @@ final class SendLane {
         return !entry.evicted()
                 && entry.commit() > subscriptions.since(entry.key().collection())
                 && !isHeldByOrigin(entry)
-                && (queue == null || !queue.wasSent(entry.key(), entry.commit()));
+                && (queue == null || queue.sentAt(entry.key()) != entry.commit());
     }
 
     /** Whether this version came from the remote peer, and the peer cannot have evicted it since. */
@@ -417,9 +402,22 @@ final class SendLane {
         } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < oldestTombstoneHour) {
             context.statistics().countWithheldBySubscription(1);
         } else if (entry.commit() > base && !isStaged(entry)) {
-            Known known = queue != null && queue.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base);
-            stream.append(key, record, known, Delivery.DIGEST_IF_LAZY);
+            stream.append(key, record, guessKnown(key, base), Delivery.DIGEST_IF_LAZY);
+            if (SyncThreshold.TRACKED_DOCUMENT_BYTES.isExceededBy(record.sizeBytes())) {
+                // Sent whole after each change, a document that changes faster than it travels would keep the unit open
+                // for ever.
+                queue().noteSent(key, record.commit());
+            }
         }
+    }
+
+    /** What the remote peer probably has of a selected document, counting what this unit has carried. */
+    private Known guessKnown(DocumentKey key, long base) {
+        long sentAt = queue == null ? 0 : queue.sentAt(key);
+        if (sentAt > base) {
+            return new Known.ByCommit(sentAt);
+        }
+        return queue != null && queue.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base);
     }
 
     private boolean isStaged(ChangeEntry entry) {

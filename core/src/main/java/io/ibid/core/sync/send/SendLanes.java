@@ -84,7 +84,7 @@ final class SendLanes {
                 if (!lane.subscriptions().covers(collection)) {
                     continue;
                 }
-                if (lane == live && context.remote().supportsLanes()) {
+                if (lane == live) {
                     backfill = backfill == null ? allocateBackfill() : backfill;
                     live.subscriptions().reopenOn(backfill.subscriptions(), collection);
                 } else {
@@ -105,6 +105,7 @@ final class SendLanes {
             all = all.stream().filter(lane -> lane != completed).toList();
         }
         live.onCut(commit);
+        context.staging().onCut(hasBackfill());
     }
 
     void close() {
@@ -121,8 +122,8 @@ final class SendLanes {
         stream.on(credit);
     }
 
-    void removeSubscriptions(List<Long> ids, long head) {
-        all.forEach(lane -> lane.removeSubscriptions(ids, head));
+    void removeSubscriptions(List<Long> ids) {
+        all.forEach(lane -> lane.removeSubscriptions(ids));
     }
 
     /** Records that the remote peer has evicted the document, and sends the document again if a subscription still selects it. */

@@ -152,7 +152,6 @@ final class SendPump {
         return scannedUpTo == unit.head()
                 && unit.lastCut() > 0
                 && !lanes.hasBackfill()
-                && !live.subscriptions().isIncomplete()
                 && live.isDrained()
                 && !hasContent()
                 && !departures.hasUnchecked()
@@ -261,7 +260,7 @@ final class SendPump {
      * <ol>
      *   <li>No CUT and no HELD request is unanswered.
      *   <li>No lane has a HELD request to make first.
-     *   <li>The live lane has reached the commit, and none of its subscriptions is reconciling.
+     *   <li>The live lane has reached the commit.
      *   <li>All retained documents were offered.
      *   <li>The unit does not pass on documents of our own progressive initial sync, which may lack what they depend on.
      *   <li>The remote peer has a complete subscription, gets one with this CUT, or has none at all.
@@ -329,13 +328,14 @@ final class SendPump {
         SendStream live = lanes.live().stream();
         return unit.hasContent(live.sequence())
                 || !live.isFlushed()
-                || context.repairs().isWaitingForAck();
+                || context.repairs().isWaitingForAck()
+                || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }
 
-    /** Whether the remote peer waits for a CUT even of an empty unit: to complete subscriptions, or to get its first resume token. */
+    /** Whether the remote peer waits for a CUT even of an empty unit, to get its first resume token. */
     private boolean isAwaited(long head) {
         LaneSubscriptions live = lanes.live().subscriptions();
-        return live.isIncomplete() || (unit.lastCut() == 0 && head > 0 && !live.isEmpty());
+        return unit.lastCut() == 0 && head > 0 && !live.isEmpty();
     }
 
     /**
@@ -358,6 +358,9 @@ final class SendPump {
     }
 
     private void cut(Published snapshot, @Nullable SendLane backfill) {
+        if (departures.hasUnchecked() || inquiry.isPending() || !lanes.live().isDrained()) {
+            throw new AssertionError("a CUT would pass unsent changes: " + session);
+        }
         long head = snapshot.commitId();
         Message.Cut cut = new Message.Cut(
                 head,
@@ -368,8 +371,7 @@ final class SendPump {
                 subscriptions.revision(),
                 context.evictions().lastForget(),
                 lanes.takeTagChanges());
-        boolean closesReopened = lanes.live().subscriptions().hasReopenedCollection()
-                || (backfill != null && backfill.subscriptions().hasReopenedCollection());
+        boolean closesReopened = backfill != null && backfill.subscriptions().hasReopenedCollection();
         session.send(cut);
         unit.onCut(cut, closesReopened, context.nowMs());
         heartbeat = Heartbeat.NONE;

@@ -35,7 +35,7 @@ final class SendQueue {
     /** The documents that have entered the lane's subscriptions since the last CUT. */
     private final TreeSet<DocumentKey> arrivals = new TreeSet<>();
 
-    /** The documents that were sent from this queue since the last CUT, each with the commit of the version sent. */
+    /** The queued and the large documents that were sent since the last CUT, each with the commit of the version sent. */
     private final TreeMap<DocumentKey, Long> sent = new TreeMap<>();
 
     void add(Item item) {
@@ -94,14 +94,9 @@ final class SendQueue {
         }
     }
 
-    boolean wasSent(DocumentKey key, long commit) {
-        Long sentAt = sent.get(key);
-        return sentAt != null && sentAt == commit;
-    }
-
-    /** Whether any version was sent. True for all documents once there are too many to track. */
-    boolean mayHaveSent(DocumentKey key) {
-        return sent.containsKey(key) || SyncThreshold.TRACKED_DOCUMENTS.isReachedBy(sent.size());
+    /** The commit of the version that was sent; 0 for none. */
+    long sentAt(DocumentKey key) {
+        return sent.getOrDefault(key, 0L);
     }
 
     void clearSent() {

@@ -11,7 +11,6 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.EntryBounds;
-import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
@@ -39,13 +38,14 @@ final class SendStream {
         DIGEST_IF_LAZY
     }
 
-    /** The scan had passed this document of this commit when the stream ended at this offset. */
-    private record Checkpoint(long offset, long commit, DocumentKey document) {}
+    /** The scan had passed this document of this commit when the stream ended at this position. */
+    private record Checkpoint(long position, long commit, DocumentKey document) {}
 
     private final int number;
     private final SendContext context;
     private final Supplier<SortedMap<String, Long>> tagChanges;
     private final int chunkBytes;
+    private final EntryBuffer buffer;
 
     /** The total credit. Never decreases, and {@link #sentBytes} never exceeds it. */
     private long grantedBytes = SyncThreshold.INITIAL_CREDIT_BYTES.value();
@@ -54,11 +54,13 @@ final class SendStream {
     private long sentChunks;
     private long documentsSinceCut;
     private long bytesSinceCut;
+    /** Whether no CUT has closed the lane in this session. Until then the live lane may have any backlog, and is paced. */
+    private boolean isCatchingUp = true;
 
     /** The remote peer's last MODE. Only the live lane can be lazy. */
     private boolean isLazy;
 
-    /** The checkpoints that no CHUNK has reported yet, by ascending offset. Allocated on demand. */
+    /** The checkpoints that no CHUNK has reported yet, by ascending position. Allocated on demand. */
     private @Nullable ArrayDeque<Checkpoint> checkpoints;
 
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
@@ -69,6 +71,7 @@ final class SendStream {
         this.number = number;
         this.context = context;
         this.tagChanges = tagChanges;
+        this.buffer = new EntryBuffer(number, context.out(), context.staging());
         this.chunkBytes = Math.min(
                 context.host().config().chunkBytes(),
                 context.session().profile().frameBytes());
@@ -82,7 +85,7 @@ final class SendStream {
         return number == 0;
     }
 
-    /** The sequence number of the last CHUNK. */
+    /** Grows whenever the lane adds to its unit. */
     long sequence() {
         return sentChunks;
     }
@@ -137,11 +140,11 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         DocumentKey key = record.key();
-        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base)
+        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record, shapes());
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
-            context.out().lane(number).append(key, plain);
+            buffer.append(key, plain);
             onWritten(key);
             return true;
         }
@@ -152,12 +155,7 @@ final class SendStream {
             context.setAside().addUnsendable(record, violation);
             return false;
         }
-        LaneWriter writer = context.out().lane(number);
-        if (isDigest) {
-            writer.appendDigest(key, delta.vv());
-        } else {
-            writer.append(key, delta);
-        }
+        buffer.append(key, delta);
         onWritten(key);
         return true;
     }
@@ -191,33 +189,39 @@ final class SendStream {
     // ---- checkpoints
 
     /**
-     * Records that the stream holds all that the backfill must send up to this document of the commit. The CHUNK that sends the last of
-     * those bytes reports the checkpoint, so the remote peer can resume there if the link breaks. The live lane has no checkpoints.
+     * Records that the stream holds all that the scan must send up to this document of the commit. The CHUNK that sends the last of those
+     * bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
     void checkpoint(long commit, DocumentKey document) {
-        if (isLive()) {
+        if (!buffer.isEncoded() || (isLive() && !context.remote().resumesTransfers())) {
             return;
         }
         if (checkpoints == null) {
             checkpoints = new ArrayDeque<>();
         }
-        long offset = sentBytes + unsentBytes();
-        if (!checkpoints.isEmpty() && checkpoints.getLast().offset() == offset) {
+        if (!checkpoints.isEmpty() && checkpoints.getLast().position() == buffer.end()) {
             checkpoints.removeLast();
         }
-        checkpoints.add(new Checkpoint(offset, commit, document));
+        checkpoints.add(new Checkpoint(buffer.end(), commit, document));
+    }
+
+    /** The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a CUT. */
+    void onResumed() {
+        sentChunks++;
+        documentsSinceCut++;
+        context.statistics().countSentDocument();
     }
 
     void discardCheckpoints() {
         checkpoints = null;
     }
 
-    /** Removes the checkpoints whose bytes were all sent, and returns the last of them; null if there is none. */
-    private Message.@Nullable Checkpoint takeCheckpoint(Published snapshot) {
+    /** Removes the checkpoints up to the position, and returns the last of them; null if there is none. */
+    private Message.@Nullable Checkpoint takeCheckpoint(long position, Published snapshot) {
         Checkpoint last = null;
         while (checkpoints != null
                 && !checkpoints.isEmpty()
-                && checkpoints.element().offset() <= sentBytes) {
+                && checkpoints.element().position() <= position) {
             last = checkpoints.remove();
         }
         if (last == null) {
@@ -250,64 +254,75 @@ final class SendStream {
         return allowance() > 0 && !context.setAside().isSaving();
     }
 
-    /** The most bytes of the next CHUNK. Backfills are paced too. */
+    /** The most bytes of the next CHUNK. */
     private long allowance() {
-        return isLive() ? credit() : Math.min(credit(), context.session().bulkAllowance());
+        return isPaced() ? Math.min(credit(), context.session().bulkAllowance()) : credit();
     }
 
-    private int unsentBytes() {
-        return context.out().pending(number);
+    private boolean isPaced() {
+        return !isLive() || isCatchingUp;
     }
 
     boolean isFlushed() {
-        return unsentBytes() == 0;
+        return buffer.isEncoded() && buffer.sendableBytes() == 0;
     }
 
-    /** Whether the unsent bytes fill a CHUNK. No more entries should be appended until it is sent. */
+    /** Whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that is sent. */
     boolean isFull() {
-        return unsentBytes() >= chunkBytes;
+        return buffer.hasReference() || buffer.sendableBytes() >= chunkBytes;
     }
 
     void sendFullChunks(Published snapshot) {
         while (isFull() && maySend()) {
-            sendChunk(snapshot);
+            sendNext(snapshot);
         }
     }
 
     /** Sends all unsent bytes. Returns false if a CUT must still wait, for credit, for pacing, or for the list of set-aside documents to be saved. */
     boolean flush(Published snapshot) {
+        buffer.releaseHeld();
         while (!isFlushed() && maySend()) {
-            sendChunk(snapshot);
+            sendNext(snapshot);
         }
         return isFlushed() && !context.setAside().isSaving();
     }
 
-    private void sendChunk(Published snapshot) {
-        int unsent = unsentBytes();
-        int length = (int) Math.min(Math.min(unsent, chunkBytes), allowance());
-        sentBytes += length;
+    private void sendNext(Published snapshot) {
         sentChunks++;
+        if (buffer.sendableBytes() > 0) {
+            sendChunk(snapshot);
+        } else {
+            EntryBuffer.Reference staged = buffer.takeReference();
+            context.session().send(new Message.Reuse(number, staged.isPiece(), staged.index(), snapshot.commitId()));
+        }
+    }
+
+    private void sendChunk(Published snapshot) {
+        int length = (int) Math.min(Math.min(buffer.sendableBytes(), chunkBytes), allowance());
+        long end = buffer.start() + length;
+        sentBytes += length;
         bytesSinceCut += length;
         context.statistics().countSentBytes(length);
         // The last CHUNK needs no checkpoint, since a CUT follows it.
-        Message.Checkpoint checkpoint = length == unsent ? null : takeCheckpoint(snapshot);
+        Message.Checkpoint checkpoint = end == buffer.end() ? null : takeCheckpoint(end, snapshot);
         context.session()
                 .send(new Message.Chunk(
                         number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
-        if (!isLive()) {
+        if (isPaced()) {
             context.session().onBulkSent(length);
         }
     }
 
     void onCut() {
         if (!isFlushed()) {
-            throw new AssertionError("a CUT closes lane " + number + " with " + unsentBytes() + " unsent bytes");
+            throw new AssertionError("a CUT closes lane " + number + " before all its entries are sent");
         }
         context.statistics().onCut(documentsSinceCut, bytesSinceCut);
         context.setAside().onCut(number);
         if (isLive()) {
             context.repairs().onCut();
         }
+        isCatchingUp = false;
         documentsSinceCut = 0;
         bytesSinceCut = 0;
         shapes = null;

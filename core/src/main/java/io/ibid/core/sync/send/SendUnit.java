@@ -22,6 +22,8 @@ import java.util.TreeMap;
  */
 final class SendUnit {
     private static final long DIGEST_WINDOW_MS = 100;
+    /** Bounds {@link #needsByDocument}, since the true number is unknown. The responses stay staged, so a session that reaches it has made progress. */
+    private static final long RESUMED_ENTRIES_MAX = 100_000;
 
     private enum Phase implements CheckedPhase<Phase> {
         /** Every CUT was acknowledged. */
@@ -73,6 +75,8 @@ final class SendUnit {
     private Map<DocumentKey, Integer> needsByDocument = Collections.emptyMap();
 
     private long needs;
+    /** How many entries of earlier sessions NEED may name besides. */
+    private long earlierEntries;
 
     void start(long commit, long nowMs) {
         head = commit;
@@ -108,6 +112,11 @@ final class SendUnit {
         closesReopenedCollection |= closesReopened;
     }
 
+    /** A lane continues from a checkpoint, so NEED may name entries that an earlier session has sent. */
+    void onLaneResumed() {
+        earlierEntries = RESUMED_ENTRIES_MAX;
+    }
+
     void on(Message.Ack ack) {
         requireUnansweredCut(ack);
         if (ack.commit() != lastCut) {
@@ -125,7 +134,7 @@ final class SendUnit {
     void on(Message.Need need, long sentDocuments) {
         requireUnansweredCut(need);
         needs += need.documents().size();
-        if (needs > sentDocuments) {
+        if (needs > sentDocuments + earlierEntries) {
             throw new ProtocolException(
                     FaultCode.NEED, "NEED of " + needs + " documents of a unit that has carried " + sentDocuments);
         }

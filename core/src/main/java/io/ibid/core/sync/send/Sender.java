@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sender {
     private enum Phase implements CheckedPhase<Phase> {
-        /** Only SUBS, REFUSED and RESUME are legal. */
+        /** Only SUBS, REFUSED, STAGED and RESUME are legal. */
         AWAITING_RESUME,
         /** RESUME has arrived. Nothing is streamed until the units from this peer's earlier sessions have committed here. */
         RESUMING,
@@ -83,6 +83,7 @@ public final class Sender {
                 new FilterTags(host.access(), remote),
                 new RemoteEvictions(),
                 new RepairQueue(this::submitShort, remote.storeId()),
+                new RemoteStaging(),
                 new OutgoingSetAside(host, session, remote, this::wake),
                 new SenderStatistics(),
                 this::wake);
@@ -139,7 +140,7 @@ public final class Sender {
     public void on(Message.Subs subs) {
         try (Published snapshot = host.published()) {
             subscriptions.revise(subs, snapshot);
-            lanes.removeSubscriptions(subs.removed(), snapshot.commitId());
+            lanes.removeSubscriptions(subs.removed());
             reconciliation.cancel(subs.removed());
             if (isResumed() && !subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
@@ -150,6 +151,13 @@ public final class Sender {
         host.refreshStatus();
     }
 
+    public void on(Message.Staged staged) {
+        if (isResumed()) {
+            throw new ProtocolException("STAGED after RESUME");
+        }
+        context.staging().on(staged);
+    }
+
     public void on(Message.Resume resume) {
         if (isResumed() || subscriptions.revision() == 0) {
             throw new ProtocolException(isResumed() ? "a second RESUME" : "RESUME before SUBS");
@@ -157,20 +165,20 @@ public final class Sender {
         transitionTo(Phase.RESUMING);
         try (Published snapshot = host.published()) {
             unit.start(snapshot.commitId(), context.nowMs());
-            applyToken(resume, snapshot);
+            boolean isTokenIntact = applyToken(resume, snapshot);
             SendLane reopened = reopenCollections();
             if (!context.isAblated(Ablation.Switch.ECHOMEM)) {
                 loadRepairs();
             }
             resume.evicted().forEach(lanes::enqueueEvicted);
-            if (remote.supportsLanes()) {
+            if (!isTokenIntact || reopened != null || !resumeLiveLane(resume, snapshot)) {
                 openLane(lanes.live(), snapshot);
-                if (reopened != null) {
-                    openLane(reopened, snapshot);
-                }
-                resumeBackfills(resume.backfills(), snapshot);
             }
-            if (!remote.supportsLanes() || !subscriptions.withoutLane().isEmpty()) {
+            if (reopened != null) {
+                openLane(reopened, snapshot);
+            }
+            resumeBackfills(resume.backfills(), snapshot);
+            if (!subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
             }
         }
@@ -198,8 +206,11 @@ public final class Sender {
         pump.start();
     }
 
-    /** Puts the subscriptions that the resume token covers on the live lane. Sends RESET if the token is invalid, wholly or in part. */
-    private void applyToken(Message.Resume resume, Published snapshot) {
+    /**
+     * Puts the subscriptions that the resume token covers on the live lane. Sends RESET and returns false if the token is invalid, wholly or
+     * in part.
+     */
+    private boolean applyToken(Message.Resume resume, Published snapshot) {
         Message.Reset reset =
                 Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot, host.ablation());
         boolean mustReconcile = context.setAside().onResume();
@@ -221,6 +232,22 @@ public final class Sender {
             unit.resumeAt(resume.commit());
             context.tags().resume(resume.tags());
         }
+        return reset == null;
+    }
+
+    /** Opens the live lane at the checkpoint that the remote peer offers for it. Returns false if there is no valid one. */
+    private boolean resumeLiveLane(Message.Resume resume, Published snapshot) {
+        SendLane live = lanes.live();
+        for (Message.BackfillOffer offer : resume.backfills()) {
+            if (remote.resumesTransfers()
+                    && offer.queries().isEmpty()
+                    && offer.checkpoint().commit() > resume.commit()
+                    && mayResume(offer, live.subscriptions().all(), snapshot)) {
+                resume(live, offer, 0, snapshot);
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -233,18 +260,28 @@ public final class Sender {
             List<RemoteSubscription> members = subscriptions.withoutLane().stream()
                     .filter(subscription -> backfill.queries().contains(subscription.id()))
                     .toList();
-            if (members.size() == backfill.queries().size()
-                    && Resumption.mayResumeBackfill(backfill, members, context.tags(), snapshot, host.ablation())
-                    && canReportEvictions(snapshot)) {
+            if (members.size() == backfill.queries().size() && mayResume(backfill, members, snapshot)) {
                 SendLane lane = lanes.allocateBackfill();
-                lane.resumeBackfill(members, backfill);
-                sendResumeOk(lane, List.of(), i + 1, backfill.checkpoint().commit(), snapshot);
+                members.forEach(RemoteSubscription::resumeBackfill);
+                lane.subscriptions().addAll(members);
+                resume(lane, backfill, i + 1, snapshot);
             }
         }
     }
 
+    private boolean mayResume(Message.BackfillOffer offer, List<RemoteSubscription> members, Published snapshot) {
+        return Resumption.mayResumeLane(offer, members, context.tags(), snapshot, host.ablation())
+                && canReportEvictions(snapshot);
+    }
+
+    private void resume(SendLane lane, Message.BackfillOffer offer, int resumedBackfill, Published snapshot) {
+        lane.resume(offer);
+        unit.onLaneResumed();
+        sendResumeOk(lane, List.of(), resumedBackfill, offer.checkpoint().commit(), snapshot);
+    }
+
     /**
-     * Whether this side can name all evictions that an interrupted backfill may contain. The remote peer would never send back one that
+     * Whether this side can name all evictions that an interrupted lane may contain. The remote peer would never send back one that
      * is left out. A server with a resume token resumes backfills regardless: its devices rely on that over bad links.
      */
     private boolean canReportEvictions(Published snapshot) {
@@ -254,9 +291,8 @@ public final class Sender {
 
     // ---- opening lanes
 
-    /** New subscriptions get a backfill lane, or share the live lane if the remote peer supports no other. */
     private void openLaneForNewSubscriptions(Published snapshot) {
-        SendLane lane = remote.supportsLanes() ? lanes.allocateBackfill() : lanes.live();
+        SendLane lane = lanes.allocateBackfill();
         lane.subscriptions().addAll(subscriptions.withoutLane());
         openLane(lane, snapshot);
     }
@@ -293,7 +329,7 @@ public final class Sender {
                 ? lane.scanPosition()
                 : new BacklogEstimate.Position(members.scannedCollections(), 0, null);
         // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
-        boolean isEstimateSkipped = lane == lanes.live() && remote.supportsLanes() && session.isCrowded();
+        boolean isEstimateSkipped = lane == lanes.live() && session.isCrowded();
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped
                 ? BacklogEstimate.NOTHING
                 : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context::mayRead);
@@ -314,6 +350,7 @@ public final class Sender {
 
     public void on(Message.Ack ack) {
         unit.on(ack);
+        context.staging().onAck();
         context.statistics().onAck();
         context.setAside().onAck(!lanes.hasBackfill());
         retained.onAck();
@@ -326,6 +363,7 @@ public final class Sender {
 
     public void on(Message.Need need) {
         unit.on(need, context.statistics().unacknowledgedDocuments());
+        context.staging().onNeed();
         retained.on(need);
         need.documents().forEach(lanes.live()::enqueueNeeded);
         pump.wake();
@@ -554,8 +592,8 @@ public final class Sender {
         long synced = syncedUpTo();
         boolean isDelivered = deliveredUpTo() >= synced;
         host.progress(remote).acknowledge(remote, synced, isDelivered);
-        // Without lanes, the live lane also holds the subscriptions that are not complete.
-        if (isDelivered && synced > 0 && remote.supportsLanes()) {
+
+        if (isDelivered && synced > 0) {
             Predicate<Record> selected = lanes.live().subscriptions().selection();
             host.deliveries().acknowledged(remote, synced, readable(selected, host.access(), remote));
         }

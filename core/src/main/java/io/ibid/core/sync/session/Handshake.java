@@ -86,6 +86,7 @@ final class Handshake {
                 | Message.Hello.LARGE_VECTORS
                 | Message.Hello.RANKED_LINKS
                 | Message.Hello.ROUTING
+                | Message.Hello.RESUMES
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                 | (host.config().compresses() ? Message.Hello.LZ4 : 0);
@@ -109,6 +110,9 @@ final class Handshake {
                     FaultCode.LIMIT,
                     "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN
                             + " are required");
+        }
+        if ((hello.capabilities() & Message.Hello.LANES) == 0) {
+            throw new ProtocolException(FaultCode.VERSION, "HELLO lacks the capability lanes, which every release has");
         }
         remoteNonce = hello.nonce();
         return new RemotePeer(

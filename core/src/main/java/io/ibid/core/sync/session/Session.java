@@ -48,7 +48,7 @@ public final class Session implements Link.Handler, SessionContext {
         /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
         HANDSHAKE,
         /**
-         * The remote peer is admitted, and this link is to replace a worse one. That one stays until the remote peer's next message shows
+         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until the remote peer's next message shows
          * that it has admitted this link too.
          */
         PROBATION,
@@ -278,6 +278,7 @@ public final class Session implements Link.Handler, SessionContext {
                     receiver().onRemoteBackfillOffer();
                 }
             }
+            case Message.Staged m -> sender().on(m);
             case Message.Ack m -> sender().on(m);
             case Message.Need m -> sender().on(m);
             case Message.Forget m -> sender().on(m);
@@ -288,6 +289,7 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.ResumeOk m -> receiver().on(m);
             case Message.Reset m -> receiver().on(m);
             case Message.Chunk m -> receiver().on(m);
+            case Message.Reuse m -> receiver().on(m);
             case Message.Cut m -> receiver().on(m, sender().arrivedUpTo());
             case Message.Recon m -> {
                 if (m.step().isFromSender()) {
@@ -323,7 +325,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** The worse links end first, so that this session resumes their backfills. */
+    /** The worse links end first, so that this session resumes their transfers. */
     private void endProbation() {
         if (phase == Phase.PROBATION && remote != null) {
             owner.replaceWorseLinks(this, remote);
@@ -335,7 +337,7 @@ public final class Session implements Link.Handler, SessionContext {
         SessionKey key = handshake.sessionKey();
         directions = new Directions(
                 new Sender(host, this, peer, key, out),
-                new Receiver(host, owner.receivers(), this, peer, key),
+                new Receiver(host, owner.receivers(), this, peer, key, in),
                 host.progress(peer));
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();

@@ -176,6 +176,8 @@ public final class FrameReader {
             case MODE -> new Message.Mode(flag());
             case REFUSED -> SetAsideCodec.readRefused(new ByteReader(in.blob()));
             case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()));
+            case STAGED -> ReuseCodec.readStaged(new ByteReader(in.blob()));
+            case REUSE -> reuse();
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->
                 new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), unsigned());
@@ -312,10 +314,45 @@ public final class FrameReader {
         ByteReader bytes = in.slice(in.count(1));
         int length = bytes.remaining();
         int lane = flags & MessageType.LANE_MASK;
-        LaneReader reader = lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
+        LaneReader reader = lane(lane);
         List<Message.Entry> entries = reader.feed(bytes);
         return new Message.Chunk(
                 lane, reader.sequence(), requireUnsigned(previousCommit), tags, length, entries, checkpoint);
+    }
+
+    private LaneReader lane(int lane) {
+        return lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
+    }
+
+    private Message reuse() {
+        Message.Reuse reuse = ReuseCodec.readReuse(new ByteReader(in.blob()));
+        requireUnsigned(reuse.readAt());
+        if (reuse.isPiece()) {
+            lane(reuse.lane()).expectPiece();
+        }
+        return reuse;
+    }
+
+    /**
+     * Supplies the piece that the REUSE just read has named, and returns the entries that end in it. A reader that is not given the piece,
+     * because it only observes a session, cannot decode the further entries of that lane and omits them.
+     */
+    public List<Message.Entry> supplyPiece(int lane, ByteReader piece) {
+        try {
+            return lane(lane).feedPiece(piece);
+        } catch (ProtocolException e) {
+            throw e;
+        } catch (IbidException | IllegalArgumentException e) {
+            throw new ProtocolException("malformed REUSE: " + e.getMessage());
+        }
+    }
+
+    /** Removes and returns the bytes of the entries that have arrived only in part, once the session has ended. */
+    public List<byte[]> takePartialEntries() {
+        return lanes.from(0).stream()
+                .filter(LaneReader::isInsideEntry)
+                .map(LaneReader::takePartial)
+                .toList();
     }
 
     private Message.Checkpoint checkpoint() {

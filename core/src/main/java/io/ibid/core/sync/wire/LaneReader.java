@@ -16,6 +16,8 @@ final class LaneReader {
     private byte[] partial = new byte[0];
     private int partialLength;
     private long sequence;
+    /** The pieces that REUSE has named and that were not supplied. */
+    private int missingPieces;
 
     LaneReader(DictionaryReader dictionaries, Ablation ablation) {
         this.entries = new EntryReader(dictionaries, ablation);
@@ -32,9 +34,29 @@ final class LaneReader {
         return sequence;
     }
 
+    byte[] takePartial() {
+        byte[] taken = Arrays.copyOf(partial, partialLength);
+        partial = new byte[0];
+        partialLength = 0;
+        return taken;
+    }
+
+    void expectPiece() {
+        missingPieces++;
+    }
+
+    List<Message.Entry> feedPiece(ByteReader piece) {
+        missingPieces--;
+        return feed(piece);
+    }
+
     /** Reads the bytes of one CHUNK, and returns the entries that end in it. */
     List<Message.Entry> feed(ByteReader chunk) {
         sequence++;
+        if (missingPieces > 0) {
+            partialLength = 0;
+            return List.of();
+        }
         byte[] stream = chunk.buffer();
         int at = chunk.position();
         int end = at + chunk.remaining();

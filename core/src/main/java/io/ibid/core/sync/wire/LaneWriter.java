@@ -7,6 +7,7 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
+import java.util.List;
 
 /** Buffers the stream of one lane. Entries go in whole, and CHUNKs take the bytes out at any boundary. */
 public final class LaneWriter {
@@ -89,10 +90,21 @@ public final class LaneWriter {
         return end - start;
     }
 
+    /** The pieces of the entry that was appended last, which has so many bytes. */
+    public List<Piece> piecesOfLast(int entryBytes) {
+        return Piece.cut(stream, end - entryBytes, end);
+    }
+
     /** Removes and returns up to {@code max} bytes. */
     byte[] take(int max) {
         byte[] bytes = Arrays.copyOfRange(stream, start, start + Math.min(max, pending()));
-        start += bytes.length;
+        skip(bytes.length);
+        return bytes;
+    }
+
+    /** Removes bytes that need not be sent. */
+    public void skip(int bytes) {
+        start += bytes;
         if (start == end) {
             start = 0;
             end = 0;
@@ -100,6 +112,5 @@ public final class LaneWriter {
                 stream = new byte[0];
             }
         }
-        return bytes;
     }
 }

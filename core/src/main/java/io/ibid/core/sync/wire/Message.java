@@ -57,7 +57,7 @@ public sealed interface Message {
 
         public static final long PROTOCOL = 1;
         public static final long LZ4 = 1;
-        /** Backfills may use lanes of their own. Without this bit, everything uses lane 0. */
+        /** Backfills use lanes of their own. Every release announces this. */
         public static final long LANES = 2;
         /** The peer obeys {@link Mode}. */
         public static final long LAZY = 4;
@@ -74,6 +74,8 @@ public sealed interface Message {
         public static final long RANKED_LINKS = 2048;
         /** The peer relays circuits. A server accepts the presence records of its devices. */
         public static final long ROUTING = 512;
+        /** Every transfer resumes: lane 0 has checkpoints, and {@link Staged} and {@link Reuse} are understood. */
+        public static final long RESUMES = 4096;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -145,17 +147,18 @@ public sealed interface Message {
     }
 
     /**
-     * The position of a backfill: it has sent everything of the commits before {@code commit}, and of that commit up to the document.
+     * The position of a lane's scan: it has sent everything of the commits before {@code commit}, and of that commit up to the document.
      *
      * @param document null if the whole commit was sent
-     * @param readAt the commit of the snapshot that the backfill last read
+     * @param readAt the commit of the snapshot that the lane last read
      * @param chain the first bytes of the commit chain at {@code readAt}
      */
     record Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {}
 
     /**
-     * An interrupted backfill whose staged part the receiver has kept.
+     * An interrupted lane whose staged part the receiver has kept.
      *
+     * @param queries those of a backfill; empty for the live lane, whose queries the token names
      * @param tags the sender's filter at the checkpoint
      * @param needed the documents that must be sent again, although they precede the checkpoint
      */
@@ -168,12 +171,35 @@ public sealed interface Message {
     }
 
     /**
+     * Receiver, before RESUME: what it has kept of earlier sessions, named by content. The sender may {@link Reuse} each item once, until the
+     * ACK of a CUT that leaves no backfill open.
+     *
+     * @param pieces the {@link Piece}s of entries that have arrived in part
+     */
+    record Staged(List<Run> runs, List<ContentHash> pieces) implements Message {
+        public Staged {
+            runs = List.copyOf(runs);
+            pieces = List.copyOf(pieces);
+        }
+    }
+
+    /**
+     * Consecutive entries that the receiver has staged.
+     *
+     * @param first {@link ContentHash#ofVersion} of the first entry
+     */
+    record Run(int first, int entries, ContentHash hash) {}
+
+    /** Sender: the lane's stream continues with this run or piece of {@link Staged}, as if a CHUNK had carried it. */
+    record Reuse(int lane, boolean isPiece, int index, long readAt) implements Message {}
+
+    /**
      * Sender: opens a lane.
      *
      * @param queries the queries that start from nothing; the receiver opens a {@link Recon} for each
      * @param returning a backfill's other queries, which resume from the positions that the receiver has stated
      * @param resumedBackfill which backfill of RESUME the lane resumes, counted from 1; 0 for none
-     * @param commit where the lane starts; 0 for the beginning
+     * @param commit where the lane starts; 0 for the beginning. The live lane resumes if this is the commit of its checkpoint
      * @param documents an estimate of the documents to send; 0 if unknown
      * @param bytes an estimate of their size; 0 if unknown
      */
@@ -238,7 +264,7 @@ public sealed interface Message {
      * @param tags the filter tags that have changed, by collection
      * @param length the bytes of the stream in this piece, which count against the credit
      * @param entries those that end in this piece; empty when sending, because the bytes come from the {@link LaneWriter}
-     * @param checkpoint the backfill's position after this piece; null if none is stated
+     * @param checkpoint the lane's position after this piece; null if none is stated
      */
     record Chunk(
             int lane,

@@ -21,7 +21,9 @@ enum MessageType {
     PING(15),
     ERROR(16),
     REFUSED(129),
-    SET_ASIDE(130);
+    SET_ASIDE(130),
+    STAGED(138),
+    REUSE(139);
 
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -94,6 +96,8 @@ enum MessageType {
             case Message.Fault m -> ERROR;
             case Message.Refused m -> REFUSED;
             case Message.SetAside m -> SET_ASIDE;
+            case Message.Staged m -> STAGED;
+            case Message.Reuse m -> REUSE;
         };
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
@@ -13,17 +14,16 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.TokenCache;
 import io.ibid.core.sync.shared.ProgressiveSync;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.shared.SyncConfig;
-import io.ibid.core.sync.wire.Message;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,12 +67,11 @@ class ReceiverRegistryTest {
                         : calls.add(name + " " + method.getName())));
     }
 
-    /** A backfill that holds 100 bytes of memory until it is discarded. */
-    private InterruptedBackfill backfill() {
-        Segment segment = new Segment(registry.staging().newAllowance());
-        assertThat(segment.tryAddInMemory(new byte[100])).isTrue();
-        return new InterruptedBackfill(
-                new TreeSet<>(), List.of(segment), new Message.Checkpoint(1, null, 1, 0), Message.NO_TAGS, List.of());
+    /** A transfer that holds 100 bytes of memory until it is discarded. */
+    private InterruptedTransfer transfer() {
+        Segment segment = new Segment(new Blocks(registry.staging().newAllowance()), false);
+        segment.add(new byte[100], Batch::new);
+        return new InterruptedTransfer(Grant.UNRESTRICTED, List.of(), List.of(segment));
     }
 
     private long stagedBytes() {
@@ -87,11 +86,12 @@ class ReceiverRegistryTest {
         progressive.start(SENDER, List.of());
         registry.sessionStarted(SENDER, newer);
 
-        registry.sessionEnded(SENDER, olderFirst ? older : newer, List.of(backfill()));
+        registry.sessionEnded(SENDER, olderFirst ? older : newer, transfer());
         assertThat(runningTimers).isEmpty();
         assertThat(stagedBytes()).isZero();
 
-        registry.sessionEnded(SENDER, olderFirst ? newer : older, List.of());
+        registry.sessionEnded(
+                SENDER, olderFirst ? newer : older, new InterruptedTransfer(Grant.UNRESTRICTED, List.of(), List.of()));
         runningTimers.getFirst().run();
         assertThat(calls).containsExactly("progressive sync ended");
     }
@@ -106,21 +106,21 @@ class ReceiverRegistryTest {
 
     /** Otherwise a link that breaks every second would fill the memory with what was staged each time. */
     @Test
-    void no_timer_holds_a_backfill_that_was_resumed() {
-        InterruptedBackfill backfill = backfill();
+    void no_timer_holds_a_transfer_that_was_resumed() {
+        InterruptedTransfer transfer = transfer();
         for (int i = 0; i < 100; i++) {
-            registry.interrupted().keep(SENDER, backfill);
-            assertThat(registry.interrupted().take(SENDER)).containsExactly(backfill);
+            registry.interrupted().keep(SENDER, transfer);
+            assertThat(registry.interrupted().take(SENDER)).isSameAs(transfer);
         }
         assertThat(runningTimers).isEmpty();
         assertThat(stagedBytes()).isEqualTo(100);
     }
 
     @Test
-    void a_backfill_that_is_not_resumed_is_discarded_after_a_day() {
-        registry.interrupted().keep(SENDER, backfill());
+    void a_transfer_that_is_not_resumed_is_discarded_after_a_day() {
+        registry.interrupted().keep(SENDER, transfer());
         runningTimers.getFirst().run();
         assertThat(stagedBytes()).isZero();
-        assertThat(registry.interrupted().take(SENDER)).isEmpty();
+        assertThat(registry.interrupted().take(SENDER)).isNull();
     }
 }

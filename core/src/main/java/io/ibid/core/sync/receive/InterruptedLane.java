@@ -2,24 +2,36 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.wire.Message;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * What we have of a backfill whose session ended before it was applied. {@link BackfillOffers} describes how it resumes.
+ * What we have of a lane whose session ended before it was applied. {@link CheckpointOffers} describes how it resumes.
  *
  * @param segments the changes that were received and not applied
  * @param checkpoint how far the sender had come, counting the changes that were applied progressively
  * @param tags the sender's filter tags at the checkpoint
  * @param needed documents before the checkpoint that a NEED has requested again
+ * @param tokenCommit of the live lane, the commit of the resume token that its changes follow; 0 for a backfill
  */
-record InterruptedBackfill(
+record InterruptedLane(
         SortedSet<QueryKey> queries,
         List<Segment> segments,
         Message.Checkpoint checkpoint,
         SortedMap<String, Long> tags,
-        List<Message.NeededDocument> needed) {
+        List<Message.NeededDocument> needed,
+        long tokenCommit) {
+
+    boolean isLive() {
+        return tokenCommit != 0;
+    }
+
+    /** The same backfill as one that no session resumes. */
+    InterruptedLane withoutQueries() {
+        return new InterruptedLane(Collections.emptySortedSet(), segments, checkpoint, tags, needed, tokenCommit);
+    }
 
     void discard() {
         segments.forEach(Segment::discard);

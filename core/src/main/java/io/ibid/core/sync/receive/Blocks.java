@@ -1,0 +1,95 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * The data of a {@link Segment}: consecutive {@link StagedBlock}s, the first ones in memory and the rest spilled to the scratch storage.
+ * Several segments may share them. The loop adds blocks; once it has stopped, other threads may read.
+ */
+final class Blocks {
+    private static final byte TABLE = 'G';
+
+    private final StagingStorage.Allowance memory;
+    private final StagingStorage storage;
+    /** The prefix of its keys in the scratch storage. */
+    private final long id;
+
+    private final List<byte[]> inMemory = new ArrayList<>(1);
+    private long inMemoryBytes;
+    private int spilledCount;
+    private long bytes;
+    private int owners = 1;
+
+    Blocks(StagingStorage.Allowance memory) {
+        this.memory = memory;
+        this.storage = memory.storage();
+        this.id = storage.newSegmentId();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    int size() {
+        return inMemory.size() + spilledCount;
+    }
+
+    /** @param spill gives the batch that the caller writes to the scratch storage, should the session's memory be used up */
+    void add(byte[] block, Supplier<Batch> spill) {
+        bytes += block.length;
+        storage.quota().add(block.length);
+        if (spilledCount == 0 && memory.tryReserve(block.length)) {
+            inMemory.add(block);
+            inMemoryBytes += block.length;
+        } else {
+            spill.get().put(scratchKey(spilledCount++), block);
+        }
+    }
+
+    private byte[] scratchKey(long index) {
+        return new ByteWriter(17).u8(TABLE).fixed64(id).fixed64(index).toByteArray();
+    }
+
+    byte[] read(int number) {
+        if (number < inMemory.size()) {
+            return inMemory.get(number);
+        }
+        try (Snapshot snapshot = storage.snapshot()) {
+            return Objects.requireNonNull(
+                    snapshot.get(scratchKey(number - inMemory.size())),
+                    "a staged block is missing in the scratch storage");
+        }
+    }
+
+    void retain() {
+        owners++;
+    }
+
+    /** The last owner frees the memory, the quota and the entries in the scratch storage. */
+    void release() {
+        if (--owners < 0) {
+            throw new AssertionError("the staged blocks " + id + " were released once too often");
+        }
+        if (owners > 0) {
+            return;
+        }
+        memory.release(inMemoryBytes);
+        storage.quota().remove(bytes);
+        for (long next = 0; next < spilledCount; ) {
+            Batch batch = new Batch();
+            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilledCount - next);
+            while (next < end) {
+                batch.removeOnce(scratchKey(next++));
+            }
+            // Entries that cannot be removed are gone at the next start.
+            storage.write(batch, failure -> {});
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offers interrupted lanes to their sender. This is what happens when a link breaks during a transfer:
+ *
+ * <ol>
+ *   <li>{@link Receiver#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay staged and invisible,
+ *       and {@link InterruptedTransfers} keeps it for a day. Staged changes do not survive a restart. A progressive backfill does, as far
+ *       as it was committed, because its checkpoint is in the resume token.
+ *   <li>The next session {@linkplain #select selects} the lanes that can resume, and names their checkpoints in RESUME.
+ *   <li>The sender's RESUME_OK {@linkplain #takeAccepted accepts} an offer, and the lane {@linkplain ReceiveLane#resume takes over} the
+ *       staged changes. Or the sender starts the lane again.
+ * </ol>
+ *
+ * <p>A checkpoint covers only whole entries that the sender's scan has picked. {@link ReusableSegments} covers the rest. Loop only.
+ */
+final class CheckpointOffers {
+    private final SyncConfig config;
+    private final LocalSubscriptions queries;
+
+    /** The unanswered offers by their position in RESUME, from 1. */
+    private final Map<Integer, Offer> offers = new TreeMap<>();
+
+    /** @param queryIds as they were offered, since the response names them even if they were cancelled; empty for the live lane */
+    private record Offer(InterruptedLane lane, List<Long> queryIds) {}
+
+    CheckpointOffers(SyncConfig config, LocalSubscriptions queries) {
+        this.config = config;
+        this.queries = queries;
+    }
+
+    /**
+     * Selects the lanes to offer, and discards the others. Without a staged backfill, the token's progressive one is offered.
+     *
+     * @param mayResume whether a backfill of these queries may resume at all
+     */
+    void select(
+            List<InterruptedLane> interrupted, @Nullable ResumeToken token, Predicate<SortedSet<QueryKey>> mayResume) {
+        ListBudget budget = new ListBudget(config);
+        for (InterruptedLane lane : interrupted) {
+            boolean isValid = lane.isLive()
+                    ? follows(lane, token)
+                    : mayResume.test(lane.queries()) && isUnfinished(lane.queries(), token);
+            if (isValid && offers.size() < Limits.LANES - 1 && fitsIntoResume(lane, budget)) {
+                offer(lane);
+            } else {
+                lane.discard();
+            }
+        }
+        ResumeToken.Partial partial = token == null ? null : token.partial();
+        Message.Checkpoint checkpoint = partial == null ? null : partial.checkpoint();
+        if (partial != null
+                && checkpoint != null
+                && mayResume.test(partial.queries())
+                && isUnfinished(partial.queries(), token)
+                && unanswered().stream().allMatch(InterruptedLane::isLive)) {
+            offer(new InterruptedLane(partial.queries(), List.of(), checkpoint, partial.tags(), List.of(), 0));
+        }
+    }
+
+    /** Whether the token is still the one after which the live lane was staged. */
+    private static boolean follows(InterruptedLane live, @Nullable ResumeToken token) {
+        return token != null
+                && token.commit() == live.tokenCommit()
+                && token.complete().equals(live.queries());
+    }
+
+    private boolean isUnfinished(SortedSet<QueryKey> backfill, @Nullable ResumeToken token) {
+        return !queries.idsOf(backfill).isEmpty()
+                && (token == null || !token.complete().containsAll(backfill));
+    }
+
+    /** RESUME is one message, and must name every document that has to be sent again. */
+    private static boolean fitsIntoResume(InterruptedLane lane, ListBudget budget) {
+        return lane.needed().stream()
+                .allMatch(wanted -> budget.tryAdd(wanted.key(), wanted.vector().size()));
+    }
+
+    private void offer(InterruptedLane lane) {
+        offers.put(offers.size() + 1, new Offer(lane, lane.isLive() ? List.of() : queries.idsOf(lane.queries())));
+    }
+
+    List<Message.BackfillOffer> forResume() {
+        return offers.values().stream()
+                .map(offer -> new Message.BackfillOffer(
+                        offer.queryIds, offer.lane.checkpoint(), offer.lane.tags(), offer.lane.needed()))
+                .toList();
+    }
+
+    /** Returns what the lane resumes, or null if it starts from the beginning. Discards all other offers for its queries. */
+    @Nullable
+    InterruptedLane takeAccepted(Message.ResumeOk ok) {
+        Offer named = offers.get(ok.resumedBackfill());
+        if (ok.resumedBackfill() > 0 && (named == null || named.lane.isLive())) {
+            throw new ProtocolException(
+                    "RESUME_OK resumes backfill " + ok.resumedBackfill() + ", which was not offered");
+        }
+        InterruptedLane accepted = null;
+        for (Iterator<Offer> all = offers.values().iterator(); all.hasNext(); ) {
+            Offer offer = all.next();
+            if (offer.lane.isLive()
+                    ? ok.lane() == ReceiveLanes.LIVE
+                            && ok.commit() == offer.lane.checkpoint().commit()
+                    : offer.equals(named)) {
+                accepted = offer.lane;
+                all.remove();
+            } else if (offer.lane.isLive()
+                    || !Collections.disjoint(offer.queryIds, ok.queries())
+                    || !Collections.disjoint(offer.queryIds, ok.returning())) {
+                offer.lane.discard();
+                all.remove();
+            }
+        }
+        return accepted;
+    }
+
+    /** The sender has answered RESUME before its first CUT. It never names an offer whose remaining queries the resume token covers. */
+    void discardUnanswered() {
+        offers.values().forEach(offer -> offer.lane.discard());
+        offers.clear();
+    }
+
+    List<InterruptedLane> unanswered() {
+        return offers.values().stream().map(Offer::lane).toList();
+    }
+}

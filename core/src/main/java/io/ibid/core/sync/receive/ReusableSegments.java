@@ -1,0 +1,145 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.Piece;
+import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ByteReader;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe: half an entry, the
+ * documents that a sender picks outside its scan, and a lane whose checkpoint is void. A segment counts for nothing until a REUSE puts it on
+ * a lane, so it stays valid whatever has happened between the sessions. Loop only.
+ */
+final class ReusableSegments {
+    /** The newest partial entries that are kept. Each lane leaves at most one. */
+    private static final int PARTIAL_ENTRIES_MAX = Limits.LANES;
+
+    /** A partial entry, read into memory. */
+    private static final class Partial {
+        private final Segment segment;
+        private final byte[] bytes;
+        private final List<Piece> pieces;
+        private final BitSet used = new BitSet();
+
+        Partial(Segment segment) {
+            this.segment = segment;
+            this.bytes = segment.partialEntry();
+            this.pieces = Piece.cut(bytes, 0, bytes.length);
+        }
+    }
+
+    private record Description(List<Message.Run> runs, List<Partial> partials) {}
+
+    private final ReceiveContext context;
+
+    /** The unused segments of whole entries, by their position in STAGED. */
+    private final SortedMap<Integer, Segment> runs = new TreeMap<>();
+
+    private final List<Segment> partialEntries = new ArrayList<>(0);
+    /** The {@link #partialEntries} once they are read. */
+    private List<Partial> partials = List.of();
+
+    ReusableSegments(ReceiveContext context) {
+        this.context = context;
+    }
+
+    /** Takes over the segments, newest first, and sends STAGED for as many as the limits allow. Hashes them off the loop. */
+    void offer(List<Segment> segments, Runnable then) {
+        long bytes = 0;
+        for (Segment segment : segments) {
+            bytes += segment.bytes();
+            if (SyncThreshold.REUSABLE_BYTES.isExceededBy(bytes)) {
+                segment.discard();
+            } else {
+                add(segment);
+            }
+        }
+        if (runs.isEmpty() && partialEntries.isEmpty()) {
+            then.run();
+            return;
+        }
+        List<Segment> whole = List.copyOf(runs.values());
+        List<Segment> partial = List.copyOf(partialEntries);
+        context.offload(
+                () -> new Description(
+                        whole.stream().map(Segment::run).toList(),
+                        partial.stream().map(Partial::new).toList()),
+                task -> context.continueWith(task, description -> {
+                    partials = description.partials;
+                    List<ContentHash> pieces = partials.stream()
+                            .flatMap(entry -> entry.pieces.stream())
+                            .map(Piece::hash)
+                            .toList();
+                    context.session().send(new Message.Staged(description.runs, pieces));
+                    then.run();
+                }));
+    }
+
+    private void add(Segment segment) {
+        if (segment.isPartialEntry() && partialEntries.size() < PARTIAL_ENTRIES_MAX) {
+            partialEntries.add(segment);
+        } else if (!segment.isPartialEntry() && !SyncThreshold.REUSABLE_SEGMENTS.isReachedBy(runs.size())) {
+            runs.put(runs.size(), segment);
+        } else {
+            segment.discard();
+        }
+    }
+
+    /** Removes and returns the segment that a REUSE names. */
+    Segment takeRun(int index) {
+        Segment segment = runs.remove(index);
+        if (segment == null) {
+            throw notKept();
+        }
+        return segment;
+    }
+
+    /** The bytes of the piece that a REUSE names. */
+    ByteReader takePiece(int index) {
+        int rest = index;
+        for (Partial partial : partials) {
+            if (rest >= 0 && rest < partial.pieces.size() && !partial.used.get(rest)) {
+                partial.used.set(rest);
+                Piece piece = partial.pieces.get(rest);
+                return new ByteReader(partial.bytes, piece.offset(), piece.offset() + piece.length());
+            }
+            rest -= partial.pieces.size();
+        }
+        throw notKept();
+    }
+
+    /** No violation, since {@link FlowControl} may have needed the space. */
+    private static ProtocolException notKept() {
+        return new ProtocolException(
+                FaultCode.BUSY, "reconnect to send again: REUSE names changes that are no longer staged");
+    }
+
+    /** Removes and returns what the next session may still need. A partial entry that was mostly reused lives on in its successor. */
+    List<Segment> takeUnused() {
+        for (Partial partial : partials) {
+            if (2 * partial.used.cardinality() >= partial.pieces.size()) {
+                partialEntries.remove(partial.segment);
+                partial.segment.discard();
+            }
+        }
+        List<Segment> unused = new ArrayList<>(partialEntries);
+        unused.addAll(runs.values());
+        partials = List.of();
+        partialEntries.clear();
+        runs.clear();
+        return unused;
+    }
+
+    void discard() {
+        takeUnused().forEach(Segment::discard);
+    }
+}

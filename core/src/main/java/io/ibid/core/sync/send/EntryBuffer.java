@@ -1,0 +1,156 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.DeltaCodec;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
+import io.ibid.core.sync.send.RemoteStaging.OfferedRun;
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.wire.LaneWriter;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.Piece;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The unsent part of one lane's stream. It encodes entries, and puts a reference in place of each run of entries and each piece of an entry
+ * that the {@link RemoteStaging} holds already. Positions count the encoded bytes since the session began. Loop only.
+ */
+final class EntryBuffer {
+    /** An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all. */
+    record Reference(long position, int bytes, boolean isPiece, int index) {}
+
+    private record Held(DocumentKey key, Delta delta, int bytes) {}
+
+    private final int lane;
+    private final FrameWriter out;
+    private final RemoteStaging remote;
+
+    /** The position behind the last encoded entry. */
+    private long end;
+    /** Entries that begin like a staged run, and wait until there are enough of them to compare. */
+    private final Deque<Held> held = new ArrayDeque<>(0);
+
+    private long heldBytes;
+    private final Deque<Reference> references = new ArrayDeque<>(0);
+
+    EntryBuffer(int lane, FrameWriter out, RemoteStaging remote) {
+        this.lane = lane;
+        this.out = out;
+        this.remote = remote;
+    }
+
+    // ---- appending
+
+    /** Whether the entry of this version may be part of a staged run, so that it must be appended as a {@link Delta}. */
+    boolean mayBeStaged(DocumentKey key, VersionVector vv) {
+        return !held.isEmpty() || remote.runFrom(key, vv) != null;
+    }
+
+    void append(DocumentKey key, PlainFields plain) {
+        onEncoded(out.lane(lane).append(key, plain));
+    }
+
+    void append(DocumentKey key, Delta delta) {
+        if (mayBeStaged(key, delta.vv())) {
+            Held entry = new Held(key, delta, DeltaCodec.encode(delta).length);
+            held.add(entry);
+            heldBytes += entry.bytes;
+            compareHeld(true);
+        } else {
+            encode(key, delta);
+        }
+    }
+
+    /** Stops waiting for the rest of a run, because a CUT follows. */
+    void releaseHeld() {
+        compareHeld(false);
+    }
+
+    private void compareHeld(boolean mayWait) {
+        while (!held.isEmpty()) {
+            OfferedRun offered =
+                    remote.runFrom(held.element().key, held.element().delta.vv());
+            boolean isShort = offered != null && held.size() < offered.run().entries();
+            if (isShort && mayWait && !SyncThreshold.COMPARED_RUN_BYTES.isExceededBy(heldBytes)) {
+                return;
+            }
+            if (offered != null && !isShort && beginsWith(offered.run())) {
+                remote.use(offered);
+                references.add(new Reference(end, 0, false, offered.index()));
+                for (int i = 0; i < offered.run().entries(); i++) {
+                    removeHeld();
+                }
+            } else {
+                Held first = removeHeld();
+                encode(first.key, first.delta);
+            }
+        }
+    }
+
+    private boolean beginsWith(Message.Run run) {
+        ContentHash.OfEntries hash = new ContentHash.OfEntries();
+        held.stream().limit(run.entries()).forEach(entry -> hash.add(entry.key, entry.delta));
+        return hash.finish().equals(run.hash());
+    }
+
+    private Held removeHeld() {
+        heldBytes -= held.element().bytes;
+        return held.remove();
+    }
+
+    private void encode(DocumentKey key, Delta delta) {
+        LaneWriter writer = out.lane(lane);
+        onEncoded(delta.isDigest() ? writer.appendDigest(key, delta.vv()) : writer.append(key, delta));
+    }
+
+    private void onEncoded(int bytes) {
+        if (remote.hasPieces()) {
+            for (Piece piece : out.lane(lane).piecesOfLast(bytes)) {
+                Integer index = remote.usePiece(piece.hash());
+                if (index != null) {
+                    references.add(new Reference(end + piece.offset(), piece.length(), true, index));
+                }
+            }
+        }
+        end += bytes;
+    }
+
+    // ---- taking
+
+    /** The position of the first unsent byte. */
+    long start() {
+        return end - out.pending(lane);
+    }
+
+    long end() {
+        return end;
+    }
+
+    /** The bytes that CHUNKs may take now: those before the next reference. */
+    int sendableBytes() {
+        return (int) ((references.isEmpty() ? end : references.element().position) - start());
+    }
+
+    boolean hasReference() {
+        return !references.isEmpty();
+    }
+
+    /** Whether all that was appended lies before {@link #end}, so that a CHUNK which reaches that position has delivered it. */
+    boolean isEncoded() {
+        return held.isEmpty() && references.isEmpty();
+    }
+
+    /** Removes the next reference, and the bytes that it stands for. All bytes before it must be sent. */
+    Reference takeReference() {
+        if (sendableBytes() != 0) {
+            throw new AssertionError("a REUSE would overtake " + sendableBytes() + " bytes of lane " + lane);
+        }
+        Reference reference = references.remove();
+        out.lane(lane).skip(reference.bytes);
+        return reference;
+    }
+}

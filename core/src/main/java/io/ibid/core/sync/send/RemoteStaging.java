@@ -1,0 +1,116 @@
+package io.ibid.core.sync.send;
+
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.shared.CheckedPhase;
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the remote peer has kept of interrupted sessions, as its STAGED names it. The sender picks documents as if there were nothing; only
+ * {@link EntryBuffer} replaces equal entries by references. So a stale or lost offer costs bytes and never changes a result. Loop only.
+ */
+final class RemoteStaging {
+    private enum Phase implements CheckedPhase<Phase> {
+        NONE,
+        OFFERED,
+        /** The remote peer frees everything when it acknowledges the unanswered CUT. */
+        SUSPENDED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (this) {
+                case NONE -> next == OFFERED;
+                case OFFERED -> next == SUSPENDED;
+                case SUSPENDED -> next == OFFERED || next == NONE;
+            };
+        }
+    }
+
+    /** @param index its position in STAGED */
+    record OfferedRun(int index, Message.Run run) {}
+
+    private Phase phase = Phase.NONE;
+    /** By {@link Message.Run#first}. Of runs that begin alike, the first one is the newest. */
+    private Map<Integer, OfferedRun> runs = Map.of();
+    /** The positions in STAGED of the unused pieces. */
+    private Map<ContentHash, Deque<Integer>> pieces = Map.of();
+
+    void on(Message.Staged staged) {
+        if (phase != Phase.NONE) {
+            throw new ProtocolException("a second STAGED");
+        }
+        phase = phase.transitionTo(Phase.OFFERED, this);
+        runs = new TreeMap<>();
+        for (int i = 0; i < staged.runs().size(); i++) {
+            runs.putIfAbsent(
+                    staged.runs().get(i).first(),
+                    new OfferedRun(i, staged.runs().get(i)));
+        }
+        pieces = new TreeMap<>();
+        for (int i = 0; i < staged.pieces().size(); i++) {
+            pieces.computeIfAbsent(staged.pieces().get(i), first -> new ArrayDeque<>(1))
+                    .add(i);
+        }
+    }
+
+    /** Whether the remote peer keeps something until a CUT tells it that the transfer is over. */
+    boolean awaitsCut() {
+        return phase == Phase.OFFERED;
+    }
+
+    /** The unused run that begins with this version, if there is one. */
+    @Nullable
+    OfferedRun runFrom(DocumentKey key, VersionVector vv) {
+        return phase == Phase.OFFERED && !runs.isEmpty() ? runs.get(ContentHash.ofVersion(key, vv)) : null;
+    }
+
+    void use(OfferedRun offered) {
+        runs.remove(offered.run().first());
+    }
+
+    boolean hasPieces() {
+        return phase == Phase.OFFERED && !pieces.isEmpty();
+    }
+
+    /** Uses a piece with this hash, and returns its position in STAGED; null if there is none. */
+    @Nullable
+    Integer usePiece(ContentHash hash) {
+        Deque<Integer> positions = pieces.get(hash);
+        if (positions != null && positions.size() == 1) {
+            pieces.remove(hash);
+        }
+        return positions == null ? null : positions.remove();
+    }
+
+    void onCut(boolean leavesBackfillOpen) {
+        if (phase == Phase.OFFERED && !leavesBackfillOpen) {
+            phase = phase.transitionTo(Phase.SUSPENDED, this);
+        }
+    }
+
+    void onNeed() {
+        if (phase == Phase.SUSPENDED) {
+            phase = phase.transitionTo(Phase.OFFERED, this);
+        }
+    }
+
+    void onAck() {
+        if (phase == Phase.SUSPENDED) {
+            phase = phase.transitionTo(Phase.NONE, this);
+            runs = Map.of();
+            pieces = Map.of();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "remote staging " + phase + " runs=" + runs.size() + " pieces=" + pieces.size();
+    }
+}

@@ -1,0 +1,63 @@
+package io.ibid.core.sync.wire;
+
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes the bodies of STAGED and REUSE. */
+final class ReuseCodec {
+    private static final int HASH_BYTES = 16;
+    private static final int IS_PIECE = 0x08;
+
+    private ReuseCodec() {}
+
+    static byte[] write(Message.Staged staged) {
+        ByteWriter out = new ByteWriter().varint(staged.runs().size());
+        staged.runs().forEach(run -> write(out.fixed32(run.first()).varint(run.entries()), run.hash()));
+        out.varint(staged.pieces().size());
+        staged.pieces().forEach(piece -> write(out, piece));
+        return out.toByteArray();
+    }
+
+    private static void write(ByteWriter out, ContentHash hash) {
+        out.fixed64(hash.high()).fixed64(hash.low());
+    }
+
+    static Message.Staged readStaged(ByteReader in) {
+        List<Message.Run> runs = new ArrayList<>();
+        for (int left = in.count(HASH_BYTES); left > 0; left--) {
+            Message.Run run = new Message.Run(in.fixed32(), in.varint(Integer.MAX_VALUE), readHash(in));
+            if (run.entries() == 0) {
+                throw new ProtocolException("STAGED with a run of no entries");
+            }
+            runs.add(run);
+        }
+        List<ContentHash> pieces = new ArrayList<>();
+        for (int left = in.count(HASH_BYTES); left > 0; left--) {
+            pieces.add(readHash(in));
+        }
+        in.expectEnd();
+        return new Message.Staged(runs, pieces);
+    }
+
+    private static ContentHash readHash(ByteReader in) {
+        return new ContentHash(in.fixed64(), in.fixed64());
+    }
+
+    static byte[] write(Message.Reuse reuse) {
+        return new ByteWriter()
+                .u8(reuse.lane() | (reuse.isPiece() ? IS_PIECE : 0))
+                .varint(reuse.index())
+                .varint(reuse.readAt())
+                .toByteArray();
+    }
+
+    static Message.Reuse readReuse(ByteReader in) {
+        int flags = in.varint(MessageType.LANE_MASK | IS_PIECE);
+        Message.Reuse reuse = new Message.Reuse(
+                flags & MessageType.LANE_MASK, (flags & IS_PIECE) != 0, in.varint(Integer.MAX_VALUE), in.varint());
+        in.expectEnd();
+        return reuse;
+    }
+}

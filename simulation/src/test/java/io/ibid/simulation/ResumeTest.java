@@ -1,0 +1,269 @@
+package io.ibid.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every kind of transfer arrives over a link that keeps breaking, at little more than its size. */
+class ResumeTest extends SessionScene {
+    private static final int BYTES_PER_SECOND = 50_000;
+    private static final long LINK_LIFE_MS = 3_000;
+    private static final int DOCUMENTS = 150;
+    private static final int DOCUMENT_BYTES = 4_000;
+    private static final int BACKLOG_BYTES = DOCUMENTS * DOCUMENT_BYTES;
+    private static final String OPEN_CARS = "SELECT * FROM `cars` WHERE `open` = 1";
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private Runnable breakLink = () -> lab.network.resetOne();
+    private Runnable betweenSessions = () -> {};
+
+    ResumeTest() {
+        lab = Lab.slow(BYTES_PER_SECOND);
+    }
+
+    private String text(int bytes) {
+        byte[] noise = new byte[bytes / 2];
+        random.nextBytes(noise);
+        return HexFormat.of().formatHex(noise);
+    }
+
+    /** Two peers that have synced, and are apart now. */
+    private void meetAndPart(String query) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), query);
+        lab.write(server, t -> Lab.insert(t, "cars", "theirs", "open", 1));
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "open", 1));
+        lab.run(2_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.run(100);
+    }
+
+    private void writeBacklog(SimulatedPeer peer) {
+        for (int i = 0; i < DOCUMENTS; i++) {
+            String id = "c" + i;
+            lab.write(peer, t -> Lab.insert(t, "cars", id, "open", 1, "text", text(DOCUMENT_BYTES)));
+        }
+    }
+
+    private void evictBacklog(SimulatedPeer peer) {
+        lab.write(peer, t -> IntStream.range(0, DOCUMENTS).forEach(i -> Lab.evict(t, "cars", "c" + i)));
+    }
+
+    private static long backlogAt(SimulatedPeer peer) {
+        return IntStream.range(0, DOCUMENTS)
+                .filter(i -> Lab.knows(peer, "cars", "c" + i))
+                .count();
+    }
+
+    private void transferBacklogTo(SimulatedPeer receiver) {
+        transfer(BACKLOG_BYTES, () -> {
+            assertThat(backlogAt(receiver)).as("a unit is atomic").isIn(0L, (long) DOCUMENTS);
+            return backlogAt(receiver) == DOCUMENTS;
+        });
+    }
+
+    /** The link carries at most its speed while it lives, so the number of sessions bounds the bytes. */
+    private void transfer(int bytes, BooleanSupplier hasArrived) {
+        lab.sent.clear();
+        Lab.process(device).database().sync().connect(server.address());
+        long sessionsMax = (long) Math.ceil(1.3 * bytes / (BYTES_PER_SECOND * LINK_LIFE_MS / 1_000.0));
+        for (int session = 1; ; session++) {
+            awaitHandshake();
+            lab.run(LINK_LIFE_MS);
+            if (hasArrived.getAsBoolean()) {
+                assertThat(session).as("sessions").isGreaterThan(1);
+                break;
+            }
+            assertThat((long) session).as("sessions").isLessThan(sessionsMax);
+            breakLink.run();
+            lab.sent.clear();
+            betweenSessions.run();
+        }
+        lab.run(2_000);
+        assertThat(lab.sent.stream().flatMap(frame -> frame.messages().stream()))
+                .noneMatch(message ->
+                        message instanceof Message.Fault fault && fault.code().isViolation());
+    }
+
+    private void awaitHandshake() {
+        for (int waitedMs = 0; !lab.labels().contains("HELLO"); waitedMs++) {
+            assertThat(waitedMs).isLessThan(60_000);
+            lab.run(1);
+        }
+    }
+
+    @Test
+    void an_upload_resumes_from_its_checkpoint() {
+        meetAndPart(CARS);
+        writeBacklog(device);
+        transferBacklogTo(server);
+        assertThat(lab.labels().stream().filter("REUSE"::equals))
+                .as("only half an entry is reused")
+                .hasSizeLessThan(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CARS, OPEN_CARS})
+    void catching_up_resumes(String query) {
+        meetAndPart(query);
+        writeBacklog(server);
+        transferBacklogTo(device);
+    }
+
+    @Test
+    void one_large_transaction_resumes() {
+        meetAndPart(CARS);
+        lab.write(
+                device,
+                t -> IntStream.range(0, DOCUMENTS)
+                        .forEach(i -> Lab.insert(t, "cars", "c" + i, "text", text(DOCUMENT_BYTES))));
+        transferBacklogTo(server);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void one_large_document_resumes(boolean isUpload) {
+        meetAndPart(CARS);
+        String text = text(BACKLOG_BYTES);
+        SimulatedPeer receiver = isUpload ? server : device;
+        lab.write(isUpload ? device : server, t -> Lab.insert(t, "cars", "large", "text", text));
+        transfer(
+                BACKLOG_BYTES,
+                () -> Lab.field(receiver, "cars", "large", "text").equals(text));
+    }
+
+    @Test
+    void a_large_document_resumes_although_one_of_its_fields_keeps_changing() {
+        meetAndPart(CARS);
+        String text = text(BACKLOG_BYTES);
+        lab.write(device, t -> Lab.insert(t, "cars", "large", "count", 0, "text", text));
+        betweenSessions = () -> lab.write(device, t -> Lab.set(t, "cars", "large", "count", random.nextInt()));
+        transfer(BACKLOG_BYTES, () -> Lab.field(server, "cars", "large", "text").equals(text));
+    }
+
+    @Test
+    void a_document_that_changes_faster_than_it_travels_arrives() {
+        connect();
+        lab.write(device, t -> Lab.insert(t, "cars", "large", "count", 0, "text", text(2_000_000)));
+        for (int second = 0; second < 50; second++) {
+            lab.run(1_000);
+            lab.write(device, t -> Lab.set(t, "cars", "large", "count", random.nextInt()));
+        }
+        assertThat(Lab.knows(server, "cars", "large")).isTrue();
+    }
+
+    @Test
+    void an_upload_of_evicted_documents_resumes() {
+        meetAndPart(CARS);
+        lab.unsubscribe(device, CARS);
+        writeBacklog(device);
+        evictBacklog(device);
+        transferBacklogTo(server);
+    }
+
+    @Test
+    void a_first_upload_resumes_after_a_reconciliation() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(), CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "theirs", "open", 1));
+        writeBacklog(device);
+        transferBacklogTo(server);
+    }
+
+    @Test
+    void evicted_documents_that_a_subscription_brings_back_resume() {
+        connect();
+        writeBacklog(server);
+        lab.run(20_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        evictBacklog(device);
+        transferBacklogTo(device);
+    }
+
+    @Test
+    void documents_that_a_need_has_requested_resume() {
+        meetAndPart(OPEN_CARS);
+        lab.write(
+                server,
+                t -> IntStream.range(0, DOCUMENTS)
+                        .forEach(i -> Lab.insert(t, "cars", "c" + i, "open", 0, "text", text(DOCUMENT_BYTES))));
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(3_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.write(server, t -> IntStream.range(0, DOCUMENTS).forEach(i -> Lab.set(t, "cars", "c" + i, "open", 1)));
+        transferBacklogTo(device);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_download_resumes_although_the_receiver_keeps_evicting(boolean isBackfill) {
+        meetAndPart(isBackfill ? "SELECT * FROM `boats`" : CARS);
+        lab.subscribe(device, OPEN_CARS.replace("cars", isBackfill ? "cars" : "bikes"));
+        writeBacklog(server);
+        betweenSessions = () -> {
+            lab.write(device, t -> Lab.insert(t, "notes", "n", "x", 1));
+            lab.write(device, t -> Lab.evict(t, "notes", "n"));
+        };
+        transferBacklogTo(device);
+    }
+
+    @Test
+    void an_upload_resumes_after_the_sender_was_killed_and_the_server_was_not_told() {
+        meetAndPart(CARS);
+        writeBacklog(device);
+        breakLink = () -> device.die(true);
+        betweenSessions = () -> lab.start(device, List.of(server), CARS);
+        transferBacklogTo(server);
+    }
+
+    @Test
+    void a_staged_document_that_leaves_the_query_between_two_sessions_is_not_left_behind() {
+        meetAndPart(OPEN_CARS);
+        writeBacklog(server);
+        betweenSessions = () -> {
+            lab.write(server, t -> Lab.set(t, "cars", "c0", "open", 0));
+            betweenSessions = () -> {};
+        };
+        transfer(BACKLOG_BYTES, () -> Lab.knows(device, "cars", "c1"));
+        assertThat(Lab.field(device, "cars", "c0", "open")).isNotEqualTo("1");
+    }
+
+    @Test
+    void a_checkpoint_does_not_cover_a_query_that_was_cancelled_while_the_scan_passed() {
+        meetAndPart(CARS);
+        String boats = "SELECT * FROM `boats`";
+        lab.subscribe(device, boats);
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(3_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        for (int i = 0; i < DOCUMENTS; i++) {
+            String id = "c" + i;
+            lab.write(server, t -> {
+                Lab.insert(t, "cars", id, "text", text(DOCUMENT_BYTES));
+                Lab.insert(t, "boats", id, "x", 1);
+            });
+        }
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(1_000);
+        lab.unsubscribe(device, boats);
+        lab.run(5_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.subscribe(device, boats);
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(20_000);
+        assertThat(IntStream.range(0, DOCUMENTS)).allMatch(i -> Lab.knows(device, "boats", "c" + i));
+    }
+}
