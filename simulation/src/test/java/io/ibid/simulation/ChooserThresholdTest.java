@@ -96,6 +96,18 @@ class ChooserThresholdTest {
         assertThat(mesh.connectionsDuring(100)).isEqualTo(1);
     }
 
+    @Test
+    void backoff_does_not_grow_on_a_link_that_works_between_its_breaks() {
+        MeshLab mesh = new MeshLab();
+        SimulatedPeer a = mesh.peer();
+        discover(a, List.of(mesh.peer()));
+        for (int i = 0; i < 15; i++) {
+            mesh.lab.run(9_500);
+            mesh.lab.network.resetOne();
+            assertThat(mesh.connectionsDuring(500)).as("after break %d", i).isEqualTo(1);
+        }
+    }
+
     /** The first peer is full, and has the only discovered link of a ring. */
     private static void aLinkWithALongDetourStays() {
         for (int size = 4; size <= 5; size++) {

@@ -46,7 +46,9 @@ class SyncThresholdTest extends SessionScene {
                 production.with(SyncThreshold.ROUTED_COLLECTIONS, 1).with(SyncThreshold.ROUTING_FIELDS, 1),
                 this::routingLimits);
         under(production.with(SyncThreshold.HANDSHAKE_TIMEOUT_MS, 500), this::lateResume);
-        under(production.with(SyncThreshold.REQUEST_TIMEOUT_MS, 0), this::lateAnswer);
+        under(
+                production,
+                () -> new TricklingLinkTest().a_request_that_is_never_answered_ends_the_session_after_a_minute());
         under(
                 production.with(SyncThreshold.CACHED_TOKENS, 1).with(SyncThreshold.WARNED_ADDRESSES, 1),
                 this::moreRemotePeersThanAreRemembered);
@@ -173,7 +175,12 @@ class SyncThresholdTest extends SessionScene {
     }
 
     private void lateResume() {
-        subscribeOverASlowLink();
+        server = lab.peer(true);
+        device = lab.peer(false);
+        server.interceptor = () -> TricklingLinkTest.dropping(Message.Resume.class);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        lab.run(5_000);
         assertThat(errors()).anyMatch(error -> error.startsWith("BUSY no RESUME"));
     }
 
@@ -197,11 +204,6 @@ class SyncThresholdTest extends SessionScene {
         device.die(false);
         lab.start(device, List.of(server), CARS);
         lab.run(2_000);
-    }
-
-    private void lateAnswer() {
-        compareWithServer(10);
-        assertThat(errors()).anyMatch(error -> error.startsWith("BUSY RECON was not answered"));
     }
 
     private void rangeThatTheReceiverLacks() {

@@ -61,6 +61,11 @@ public interface Link {
     /** Bytes on the wire so far, headers and compression included. */
     long receivedBytes();
 
+    /** What has arrived so far, also of a frame that is not whole yet. */
+    default Inflow inflow() {
+        return Inflow.UNKNOWN;
+    }
+
     /** Told about a link's events, on the loop. */
     interface Handler {
         /** One whole frame, already decompressed. */

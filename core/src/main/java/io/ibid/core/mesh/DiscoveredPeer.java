@@ -104,11 +104,14 @@ final class DiscoveredPeer {
         address = at;
     }
 
-    /** Backs off exponentially, with jitter. A link that closes soon counts as a failure, so that two peers that disagree cannot flap. */
+    /**
+     * Backs off exponentially, with jitter. A link that a peer closes soon counts as a failure, so that two peers that disagree cannot flap.
+     * A link that worked until it broke starts the backoff over.
+     */
     void onEnded(MeshLinks.Outcome outcome, long nowMs, Randomness randomness) {
         boolean hasLasted =
                 phase instanceof Linked(long sinceMs) && ChooserThreshold.STABLE_LINK_MS.isReachedBy(nowMs - sinceMs);
-        failures = hasLasted ? 0 : failures + 1;
+        failures = hasLasted ? 0 : outcome.hasBroken() ? 1 : failures + 1;
         lastFailure = outcome.failure();
         if (outcome.isDeclined()) {
             declinedUntilMs = nowMs + ChooserThreshold.DECLINED_MS.value();

@@ -46,6 +46,12 @@ public interface MeshLinks {
      * @param failure null if the link worked, or was closed for a routine reason
      * @param isDeclined whether the remote peer has no room or no use for the link
      * @param retryAfterMs the least delay before the next attempt
+     * @param hasBroken whether the link worked until the network ended it
      */
-    record Outcome(@Nullable ConnectionFailure failure, boolean isDeclined, long retryAfterMs) {}
+    record Outcome(@Nullable ConnectionFailure failure, boolean isDeclined, long retryAfterMs, boolean hasBroken) {
+        /** The attempt has failed, or one of the peers has ended its link. */
+        public Outcome(@Nullable ConnectionFailure failure, boolean isDeclined, long retryAfterMs) {
+            this(failure, isDeclined, retryAfterMs, false);
+        }
+    }
 }

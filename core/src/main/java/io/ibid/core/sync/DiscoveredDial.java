@@ -133,6 +133,6 @@ final class DiscoveredDial {
         }
         boolean isDeclined =
                 error == FaultCode.CAPACITY || (error == FaultCode.DUPLICATE && !isUnwanted && !hasOtherLink);
-        listener.ended(new Outcome(cause, isDeclined, session.retryAfterMs()));
+        listener.ended(new Outcome(cause, isDeclined, session.retryAfterMs(), cause == null && error == null));
     }
 }

@@ -4,8 +4,10 @@ package io.ibid.core.threshold;
 public enum TransportThreshold implements Threshold {
     /** Time for a TCP connection to be established, for a WebSocket upgrade, or for a peer to respond on an application's stream. */
     CONNECT_TIMEOUT_MS(Range.limit(10_000)),
-    /** Time for a whole TLS handshake between peers. */
+    /** Time for a whole TLS handshake between peers, beyond what its bytes take on a slow link. */
     TLS_HANDSHAKE_MS(Range.limit(10_000)),
+    /** The most time that arriving bytes add to a TLS handshake, to the wait for HELLO, or to a response of a login. */
+    HANDSHAKE_EXTENSION_MS(Range.limit(120_000)),
     /** Accepted connections whose TLS handshake has not finished; further ones are closed, and their peers retry. */
     PENDING_HANDSHAKES(Range.limit(256)),
     /** Time for the application's connection request handler to decide; then the connection is denied. */
@@ -15,7 +17,7 @@ public enum TransportThreshold implements Threshold {
 
     /** Time for which a dial waits for the application to begin a login. */
     LOGIN_WAIT_MS(Range.limit(10_000)),
-    /** Time for each whole response of a login. */
+    /** Time for each whole response of a login, beyond what its bytes take on a slow link. */
     LOGIN_RESPONSE_MS(Range.limit(30_000)),
     /** Size of each response of a login. */
     LOGIN_RESPONSE_BYTES(Range.limit(1 << 20)),
@@ -32,6 +34,8 @@ public enum TransportThreshold implements Threshold {
     LINK_RECEIVE_QUEUE_BYTES(Range.tunable(4 << 20, 1, 4_096)),
     /** Bytes of queued frames that are gathered into one write. */
     LINK_WRITE_BATCH_BYTES(Range.tunable(64 << 10, 1, 1_024)),
+    /** Size of the pieces in which a message crosses a carrier that delivers only whole pieces, such as a WebSocket. */
+    LINK_PIECE_BYTES(Range.tunable(4 << 10, 64, 512)),
     /** Size of a socket's read buffer; the rest of a longer frame is read directly into the frame. */
     LINK_READ_BUFFER_BYTES(Range.tunable(512, 4, 32)),
     /** Size from which a frame is compressed. */

@@ -184,15 +184,18 @@ final class LoginClient {
 
     /** Bounds the time and the size of the whole response. {@link HttpRequest#timeout} would cover its header only. */
     private HttpResponse<Void> exchange(HttpRequest request, ByteArrayOutputStream body) throws IOException {
+        InflowMeter meter = new InflowMeter();
         CompletableFuture<HttpResponse<Void>> exchange = client.http()
                 .sendAsync(
                         request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                piece -> piece.ifPresent(bytes -> append(body, bytes))));
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> {
+                            meter.count(bytes.length);
+                            append(body, bytes);
+                        })));
         try {
-            return exchange.get(LOGIN_RESPONSE_MS.startTimer(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            LOGIN_RESPONSE_MS.expired();
+            if (meter.awaitInTime(exchange, LOGIN_RESPONSE_MS)) {
+                return exchange.get();
+            }
             hasTimedOut = true;
             throw new ConnectionException(
                     Kind.NO_RESPONSE,

@@ -1,7 +1,11 @@
 package io.ibid.peer.transport;
 
+import static io.ibid.core.threshold.TransportThreshold.LINK_PIECE_BYTES;
+
 import io.ibid.core.env.LinkProfile;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,4 +36,17 @@ public interface MessagePipe {
     String transport();
 
     LinkProfile profile();
+
+    /** Splits a message for a carrier that delivers only whole pieces, so that the receiver sees progress on a slow link. */
+    static List<byte[]> pieces(byte[] message) {
+        if (!LINK_PIECE_BYTES.isExceededBy(message.length)) {
+            return List.of(message);
+        }
+        List<byte[]> pieces = new ArrayList<>();
+        int pieceBytes = LINK_PIECE_BYTES.intValue();
+        for (int from = 0; from < message.length; from += pieceBytes) {
+            pieces.add(Arrays.copyOfRange(message, from, Math.min(message.length, from + pieceBytes)));
+        }
+        return pieces;
+    }
 }

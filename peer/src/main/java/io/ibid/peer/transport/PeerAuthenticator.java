@@ -95,7 +95,7 @@ final class PeerAuthenticator {
             Identity identity = awaitIdentity(isLoopback);
             if (!usesTls(identity, isLoopback)) {
                 SocketWire.Path path = new SocketWire.Path(address, "tcp", LinkProfile.LAN, isConfigured);
-                return new SocketWire(socket, socket, new Proof.None(), path);
+                return new SocketWire(socket, path);
             }
             return secure(
                     socket, isDialler, identity, new SocketWire.Path(address, "tls", LinkProfile.LAN, isConfigured));
@@ -119,8 +119,7 @@ final class PeerAuthenticator {
 
     private SocketWire secure(Socket socket, boolean isDialler, Identity identity, SocketWire.Path path)
             throws IOException {
-        Tls.Secured secured = tls.secure(socket, isDialler, identity);
-        return new SocketWire(socket, secured.socket(), secured.proof(), path);
+        return new SocketWire(socket, tls.secure(socket, isDialler, identity), path);
     }
 
     OpenLinks.Validity validityOf(SocketWire wire) {

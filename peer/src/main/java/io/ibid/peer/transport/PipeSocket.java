@@ -142,7 +142,7 @@ final class PipeSocket extends Socket {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            pipe.write(List.of(Arrays.copyOfRange(bytes, offset, offset + length)));
+            pipe.write(MessagePipe.pieces(Arrays.copyOfRange(bytes, offset, offset + length)));
         }
     }
 }

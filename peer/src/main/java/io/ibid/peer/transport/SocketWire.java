@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BY
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
 import java.io.IOException;
 import java.net.Socket;
@@ -24,6 +25,7 @@ final class SocketWire implements Wire {
 
     private final Proof proof;
     private final Path path;
+    private final InflowMeter meter;
     private final FrameStream frames;
 
     /**
@@ -33,12 +35,28 @@ final class SocketWire implements Wire {
      */
     record Path(String remoteAddress, String transport, LinkProfile profile, boolean isConfigured) {}
 
-    SocketWire(Socket plain, Socket socket, Proof proof, Path path) throws IOException {
+    /** Without TLS. */
+    SocketWire(Socket plain, Path path) throws IOException {
         this.plain = plain;
-        this.socket = socket;
-        this.proof = proof;
+        this.socket = plain;
+        this.proof = new Proof.None();
         this.path = path;
+        this.meter = new InflowMeter();
+        this.frames = new FrameStream(meter.counting(plain.getInputStream()));
+    }
+
+    SocketWire(Socket plain, Tls.Secured secured, Path path) throws IOException {
+        this.plain = plain;
+        this.socket = secured.socket();
+        this.proof = secured.proof();
+        this.path = path;
+        this.meter = secured.meter();
         this.frames = new FrameStream(socket.getInputStream());
+    }
+
+    @Override
+    public Inflow inflow() {
+        return meter.read();
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.security.GeneralSecurityException;
@@ -17,7 +16,6 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -43,8 +41,12 @@ final class Tls {
     /** The public half of the shared key, and this device's certificate under it. */
     private record Group(PublicKey key, X509Certificate certificate) {}
 
-    /** A connection whose handshake has succeeded. */
-    record Secured(SSLSocket socket, Proof proof) {}
+    /**
+     * A connection whose handshake has succeeded.
+     *
+     * @param meter counts below TLS, which delivers only whole records
+     */
+    record Secured(SSLSocket socket, Proof proof, InflowMeter meter) {}
 
     /**
      * @param device the key pair of this device, on P-256
@@ -69,6 +71,7 @@ final class Tls {
         private final Socket plain;
         private final Identity identity;
         private final @Nullable PeerCredential credential;
+        private final InflowMeter meter = new InflowMeter();
         private final SSLSocket socket;
         private boolean hasReachedCertificates;
         private boolean isLoginNegotiated;
@@ -79,15 +82,16 @@ final class Tls {
             // A group with a shared key stays closed to peers that know only the development token.
             this.credential =
                     group != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
-            InetAddress remote = plain.getInetAddress();
             try {
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(
                         new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
                         new TrustManager[] {new PeerTrust(this::verify)},
                         null);
-                this.socket = (SSLSocket) context.getSocketFactory()
-                        .createSocket(plain, remote == null ? null : remote.getHostAddress(), plain.getPort(), true);
+                // TLS reads the given stream up to its end before it turns to the socket's own, so the meter sees every
+                // byte.
+                this.socket = (SSLSocket)
+                        context.getSocketFactory().createSocket(plain, meter.counting(plain.getInputStream()), true);
             } catch (GeneralSecurityException e) {
                 throw new IOException("cannot set up TLS: " + e.getMessage(), e);
             }
@@ -111,7 +115,8 @@ final class Tls {
                     socket,
                     chosenGroup() != null
                             ? new Proof.BySharedKey(remote)
-                            : new Proof.ByCertificate(remote, Objects.requireNonNull(credential), identity));
+                            : new Proof.ByCertificate(remote, Objects.requireNonNull(credential), identity),
+                    meter);
         }
 
         /** The empty text means that the listener names no protocol. */
@@ -161,13 +166,7 @@ final class Tls {
         /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
         private void completeInTime() throws IOException {
             CompletableFuture<Boolean> isLate = new CompletableFuture<>();
-            var unused = isLate.completeOnTimeout(true, TLS_HANDSHAKE_MS.startTimer(), TimeUnit.MILLISECONDS)
-                    .thenAccept(late -> {
-                        if (late) {
-                            TLS_HANDSHAKE_MS.expired();
-                            NetworkErrors.closeOrWarn(plain);
-                        }
-                    });
+            Thread.ofVirtual().name("ibid-tls-timeout").start(() -> closeIfLate(isLate));
             try {
                 socket.startHandshake();
             } catch (IOException failed) {
@@ -179,6 +178,16 @@ final class Tls {
                         : new ConnectionException(kindOf(failed), describe(failed));
             } finally {
                 isLate.complete(false);
+            }
+        }
+
+        private void closeIfLate(CompletableFuture<Boolean> isLate) {
+            try {
+                if (!meter.awaitInTime(isLate, TLS_HANDSHAKE_MS) && isLate.complete(true)) {
+                    NetworkErrors.closeOrWarn(plain);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
 

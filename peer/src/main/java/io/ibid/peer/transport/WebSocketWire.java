@@ -3,6 +3,7 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +35,9 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     private final Runnable refused;
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final InflowMeter meter = new InflowMeter();
     private byte[] partial = new byte[0];
+    private boolean hasWritten;
     private volatile boolean closed;
     private volatile @Nullable WebSocket socket;
 
@@ -98,6 +101,7 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     @Override
     public @Nullable CompletionStage<?> onBinary(WebSocket from, ByteBuffer data, boolean last) {
         int more = data.remaining();
+        meter.count(more);
         if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more)) {
             events.add(new Event.End(new FrameException(
                     "a WebSocket message exceeds the limit of " + LINK_FRAME_BYTES.value() + " bytes")));
@@ -171,8 +175,14 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
         long length = 0;
         try {
             for (byte[] frame : frames) {
-                socket().sendBinary(ByteBuffer.wrap(frame), true).join();
-                length += bytesOf(frame) + MASK_BYTES;
+                // HELLO stays whole, because a server finds the database by the first fragment.
+                List<byte[]> fragments = hasWritten ? MessagePipe.pieces(frame) : List.of(frame);
+                hasWritten = true;
+                for (int i = 0; i < fragments.size(); i++) {
+                    socket().sendBinary(ByteBuffer.wrap(fragments.get(i)), i == fragments.size() - 1)
+                            .join();
+                    length += bytesOf(fragments.get(i)) + MASK_BYTES;
+                }
             }
         } catch (CompletionException e) {
             throw failure(e);
@@ -186,6 +196,11 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
                 + (frame.length <= SMALL_MAX
                         ? HEADER_BYTES_SMALL
                         : frame.length <= MEDIUM_MAX ? HEADER_BYTES_MEDIUM : HEADER_BYTES_LARGE);
+    }
+
+    @Override
+    public Inflow inflow() {
+        return meter.read();
     }
 
     @Override

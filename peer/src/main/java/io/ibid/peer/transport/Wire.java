@@ -1,11 +1,15 @@
 package io.ibid.peer.transport;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 
 /** A connection whose messages are frames, and what it knows of who is at the other end. */
 public interface Wire extends MessagePipe {
     /** The bytes on the network that a frame of this length took. */
     long bytesOf(byte[] frame);
+
+    /** See {@link io.ibid.core.env.Link#inflow}. Loop only. */
+    Inflow inflow();
 
     /** What the greeting shows the partner; empty: nothing. */
     default byte[] credential() {

@@ -7,6 +7,7 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_WRITE_BATCH_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
@@ -219,6 +220,11 @@ final class WireLink implements Link {
     @Override
     public long receivedBytes() {
         return receivedBytes.get();
+    }
+
+    @Override
+    public Inflow inflow() {
+        return wire.inflow();
     }
 
     private void write() {

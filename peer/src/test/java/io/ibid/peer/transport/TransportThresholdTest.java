@@ -3,9 +3,11 @@ package io.ibid.peer.transport;
 import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.HANDSHAKE_EXTENSION_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_PIECE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
@@ -148,6 +150,8 @@ class TransportThresholdTest {
         framesAndQueuesAreBounded();
         aLinkClosesAlthoughTheRemotePeerDoesNot();
         handshakesAreBounded();
+        bytesExtendAHandshakeUpToABound();
+        longMessagesAreSplit();
         aStreamMakesItsWriterWait();
         loginsAreBounded();
         renewalsBackOffUpToABound();
@@ -279,6 +283,35 @@ class TransportThresholdTest {
                     })
                     .isInstanceOf(IOException.class);
             log.await("did not finish within 100 ms", 1);
+        }
+    }
+
+    /** The handshake gets 2,000 bytes a second, which is ten times what it needs to go on. */
+    private void bytesExtendAHandshakeUpToABound() throws Exception {
+        Tuning impatient = production.with(TLS_HANDSHAKE_MS, 500).with(HANDSHAKE_EXTENSION_MS, 1_000);
+        try (Network network = new Network(impatient, KEY);
+                LogLines log = new LogLines(IncomingConnections.class.getName())) {
+            long startNs = System.nanoTime();
+            try (Socket slow = network.rawClient()) {
+                slow.getOutputStream().write(new byte[] {0x16, 3, 3, 0x40, 0});
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 800; i++) {
+                                slow.getOutputStream().write(new byte[20]);
+                                Thread.sleep(10);
+                            }
+                        })
+                        .isInstanceOf(IOException.class);
+            }
+            assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs))
+                    .isGreaterThanOrEqualTo(1_500);
+            log.await("did not finish within 500 ms", 1);
+        }
+    }
+
+    private void longMessagesAreSplit() {
+        try (Tuning.Scope scope = production.with(LINK_PIECE_BYTES, 2).install()) {
+            assertThat(MessagePipe.pieces(new byte[] {1, 2})).containsExactly(new byte[] {1, 2});
+            assertThat(MessagePipe.pieces(new byte[] {1, 2, 3})).containsExactly(new byte[] {1, 2}, new byte[] {3});
         }
     }
 

@@ -49,6 +49,11 @@ public final class ClientWatch {
         });
     }
 
+    /** The bytes that the web server has read from the connection and not consumed. Any thread; the result may be out of date. */
+    public int bufferedBytes() {
+        return connection == null ? 0 : connection.dataReader().available();
+    }
+
     /** Whether the connection has to be closed after the answer. */
     public boolean hasBegun() {
         return watching;

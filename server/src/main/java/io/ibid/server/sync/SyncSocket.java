@@ -10,6 +10,7 @@ import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsListener;
 import io.helidon.websocket.WsSession;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -20,6 +21,7 @@ import io.ibid.peer.transport.MessagePipe;
 import io.ibid.peer.transport.PeerAddress;
 import io.ibid.peer.transport.Wire;
 import io.ibid.server.auth.DeviceCredentials.HelloVerifier;
+import io.ibid.server.http.ClientWatch;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +56,7 @@ final class SyncSocket implements WsListener, Wire {
 
     private final int messageBytesMin;
     private final BlockingQueue<byte[]> frames = new ArrayBlockingQueue<>(WEBSOCKET_QUEUED_FRAMES.intValue());
+    private final SocketInflow inflow = new SocketInflow(ClientWatch.current()::bufferedBytes);
     private byte[] partial = new byte[0];
     private boolean hasFirstFrame;
     private volatile @Nullable WsSession session;
@@ -133,6 +136,7 @@ final class SyncSocket implements WsListener, Wire {
 
     private void take(WsSession from, BufferData data, boolean last) {
         byte[] more = data.readBytes();
+        inflow.onFrame(more.length);
         if (LINK_FRAME_BYTES.isExceededBy((long) partial.length + more.length)) {
             reject(from, "a WebSocket message exceeds the limit of " + LINK_FRAME_BYTES.value() + " bytes");
             return;
@@ -245,12 +249,17 @@ final class SyncSocket implements WsListener, Wire {
         }
         long length = 0;
         for (byte[] frame : outgoing) {
-            try {
-                open.send(BufferData.create(frame), true);
-            } catch (ServerConnectionException e) {
-                throw broken(e);
+            // A device sees the bytes of a plain connection as they come, but only whole TLS records. Each fragment is
+            // one.
+            List<byte[]> fragments = open.socketContext().isSecure() ? MessagePipe.pieces(frame) : List.of(frame);
+            for (int i = 0; i < fragments.size(); i++) {
+                try {
+                    open.send(BufferData.create(fragments.get(i)), i == fragments.size() - 1);
+                } catch (ServerConnectionException e) {
+                    throw broken(e);
+                }
+                length += header(fragments.get(i));
             }
-            length += header(frame);
         }
         return length;
     }
@@ -270,6 +279,11 @@ final class SyncSocket implements WsListener, Wire {
     @Override
     public long bytesOf(byte[] frame) {
         return header(frame) + MASK_BYTES;
+    }
+
+    @Override
+    public Inflow inflow() {
+        return inflow.read();
     }
 
     @Override

@@ -1,13 +1,16 @@
 package io.ibid.simulation.network;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -18,7 +21,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections between the processes of a world. Each delivers frames whole, once and in order, as TCP does; what can go wrong is that it takes
+ * Connections between the processes of a world. Each delivers frames whole, once and in order, as TCP does, and shows
+ * the bytes of a slow frame as they arrive; what can go wrong is that it takes
  * long, that a connection is reset at any moment with what is under way, and that a part of the network cannot reach another for a
  * while: then frames wait, dials fail, and only time tells the ends. One thread.
  */
@@ -228,6 +232,9 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** A frame whose bytes arrive at an even rate between two times. */
+    private record Transit(int bytes, long firstUs, long lastUs) {}
+
     /** One end of a connection. */
     private final class End implements Link, Connection {
         private final String local;
@@ -249,6 +256,8 @@ public final class SimulatedNetwork {
         private long sendingUntilUs;
         private long lastArrivalUs;
         private final List<byte[]> held = new ArrayList<>();
+        /** The frames that are on their way to this end, in their order. */
+        private final Queue<Transit> approaching = new ArrayDeque<>();
 
         End(String local, String remote, boolean dialler, Port process, @Nullable Route route) {
             this.route = route;
@@ -286,14 +295,29 @@ public final class SimulatedNetwork {
                 route.bytes += FRAME_HEADER_BYTES + frame.length;
             }
             long speed = route == null ? bytesPerSecond : route.bytesPerSecond;
-            sendingUntilUs = Math.max(sendingUntilUs, time.nowUs()) + frame.length * 1_000_000L / speed;
+            long transferUs = frame.length * 1_000_000L / speed;
+            sendingUntilUs = Math.max(sendingUntilUs, time.nowUs()) + transferUs;
             long arrivalUs = Math.max(lastArrivalUs, sendingUntilUs + (route == null ? latencyUs() : route.delayUs));
             lastArrivalUs = arrivalUs;
             End to = peer();
+            to.approaching.add(new Transit(frame.length, arrivalUs - transferUs, arrivalUs));
             time.after(arrivalUs - time.nowUs(), () -> to.arrive(copy));
         }
 
+        @Override
+        public Inflow inflow() {
+            Transit next = approaching.peek();
+            boolean isBlocked = isSevered || isCut(remote, local) || (route != null && !route.isUp());
+            if (next == null || isBlocked || time.nowUs() <= next.firstUs()) {
+                return new Inflow(received, Long.MAX_VALUE);
+            }
+            long partBytes =
+                    next.bytes() * (time.nowUs() - next.firstUs()) / Math.max(1, next.lastUs() - next.firstUs());
+            return new Inflow(received + partBytes, 0);
+        }
+
         private void arrive(byte[] frame) {
+            approaching.remove();
             isSevered |= route != null && !route.isUp();
             if (open && !isSevered) {
                 held.add(frame);

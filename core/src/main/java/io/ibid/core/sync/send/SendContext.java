@@ -41,19 +41,29 @@ record SendContext(
         return host.access().mayRead(remote, document);
     }
 
-    /** Ends the session if the request is still unanswered when the timeout expires. */
+    /**
+     * Ends the session if the request stays unanswered. The time on the link does not count: each half of the timeout ends with a round
+     * trip, the first behind the request and the second behind its response.
+     */
     void startRequestTimeout(String request, BooleanSupplier isUnanswered) {
         SyncThreshold timeout = SyncThreshold.REQUEST_TIMEOUT_MS;
-        timers().after(
-                        timeout.startTimer(),
-                        () -> session.event(() -> {
-                            if (isUnanswered.getAsBoolean()) {
-                                timeout.expired();
-                                session.fail(
-                                        FaultCode.BUSY,
-                                        request + " was not answered within " + timeout.value() + " ms");
-                            }
-                        }));
+        long halfMs = timeout.startTimer() / 2;
+        Runnable expire = () -> {
+            if (isUnanswered.getAsBoolean()) {
+                timeout.expired();
+                session.fail(FaultCode.BUSY, request + " was not answered within " + timeout.value() + " ms");
+            }
+        };
+        awaitResponse(halfMs, isUnanswered, () -> awaitResponse(halfMs, isUnanswered, expire));
+    }
+
+    private void awaitResponse(long delayMs, BooleanSupplier isUnanswered, Runnable afterRoundTrip) {
+        Runnable probe = () -> {
+            if (isUnanswered.getAsBoolean()) {
+                session.afterRoundTrip(afterRoundTrip);
+            }
+        };
+        timers().after(delayMs, () -> session.event(probe));
     }
 
     Timers timers() {

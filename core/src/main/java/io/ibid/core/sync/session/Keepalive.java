@@ -1,10 +1,16 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.Inflow;
+import io.ibid.core.env.Link;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.TransportThreshold;
+import org.jspecify.annotations.Nullable;
 
-/** The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. Loop only. */
+/**
+ * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. They follow the link's
+ * {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline. Loop only.
+ */
 final class Keepalive {
     sealed interface Verdict {}
 
@@ -18,8 +24,12 @@ final class Keepalive {
     private static final int LEADS_PER_INTERVAL = 20;
     private static final int SLOTS_PER_LEAD = 4;
 
-    private final LinkProfile profile;
+    private final Link link;
     private long handshakeStartMs;
+
+    /** The link's inflow at {@link #handshakeStartMs}. */
+    private long bytesBeforeHandshake;
+
     private long lastReceivedMs;
     private long lastSentMs;
     private long lastPingMs;
@@ -27,9 +37,9 @@ final class Keepalive {
     /** The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead. */
     private int factor = 1;
 
-    Keepalive(LinkProfile profile, long nowMs) {
-        this.profile = profile;
-        handshakeStartMs = nowMs;
+    Keepalive(Link link, long nowMs) {
+        this.link = link;
+        restartHandshakeTimeout(nowMs);
         lastReceivedMs = nowMs;
         lastPingMs = nowMs;
     }
@@ -65,6 +75,7 @@ final class Keepalive {
     /** Called for each SUBS: on a slow link, several large ones can take longer than the timeout before RESUME follows. */
     void restartHandshakeTimeout(long nowMs) {
         handshakeStartMs = nowMs;
+        bytesBeforeHandshake = link.inflow().bytes();
     }
 
     /**
@@ -74,12 +85,14 @@ final class Keepalive {
      *     own, and checks many links at the same moment, so that its threads wake once for all of them
      */
     Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded) {
-        SyncThreshold handshakeTimeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;
-        if (!hasHello && handshakeTimeout.isReachedBy(toStandard(nowMs - handshakeStartMs))) {
-            return new HandshakeTimeout("no HELLO within " + scaled(handshakeTimeout) + " ms");
+        Inflow inflow = link.inflow();
+        HandshakeTimeout late = hasResume ? null : checkHandshake(nowMs, hasHello, inflow);
+        if (late != null) {
+            return late;
         }
-        if (!hasResume && handshakeTimeout.isReachedBy(toStandard(nowMs - handshakeStartMs) / 2)) {
-            return new HandshakeTimeout("no RESUME within " + scaled(handshakeTimeout) + " ms after HELLO");
+        boolean isInsideFrame = inflow.silentMs() < nowMs - lastReceivedMs;
+        if (isInsideFrame) {
+            lastReceivedMs = nowMs - inflow.silentMs();
         }
         long silentMs = nowMs - lastReceivedMs;
         long stretchMs = hasResume ? (factor - 1) * scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) : 0;
@@ -89,7 +102,7 @@ final class Keepalive {
         // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
         long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
         long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) + stretchMs - leadMs;
-        boolean needsPing = hasHello
+        boolean needsPing = (hasHello || isInsideFrame)
                 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(
                         toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs - stretchMs))
                 && nowMs - lastPingMs >= intervalMs;
@@ -103,13 +116,29 @@ final class Keepalive {
         return new Alive(needsPing, Math.ceilDiv(nowMs + Math.max(nextCheckMs, 1), slotMs) * slotMs - nowMs);
     }
 
+    /** The remote peer is a stranger until its HELLO, so the extension is bounded. Its RESUME also waits for our own HELLO to cross. */
+    private @Nullable HandshakeTimeout checkHandshake(long nowMs, boolean hasHello, Inflow inflow) {
+        SyncThreshold timeout = SyncThreshold.HANDSHAKE_TIMEOUT_MS;
+        long elapsedMs = nowMs - handshakeStartMs;
+        long inflowMs = Inflow.transferMs(inflow.bytes() - bytesBeforeHandshake);
+        if (!hasHello) {
+            return timeout.isReachedBy(toStandard(elapsedMs - TransportThreshold.HANDSHAKE_EXTENSION_MS.cap(inflowMs)))
+                    ? new HandshakeTimeout("no HELLO within " + scaled(timeout) + " ms")
+                    : null;
+        }
+        long ownHelloMs = Inflow.transferMs(link.credential().length);
+        return timeout.isReachedBy(toStandard(elapsedMs - inflowMs - ownHelloMs) / 2)
+                ? new HandshakeTimeout("no RESUME within " + scaled(timeout) + " ms after HELLO")
+                : null;
+    }
+
     /** The time that the threshold allows on this link. */
     private long scaled(SyncThreshold standard) {
-        return Math.ceilDiv(standard.value() * profile.keepalivePercent(), 100);
+        return Math.ceilDiv(standard.value() * link.profile().keepalivePercent(), 100);
     }
 
     /** Converts a time on this link for comparison with a threshold. */
     private long toStandard(long ms) {
-        return ms * 100 / profile.keepalivePercent();
+        return ms * 100 / link.profile().keepalivePercent();
     }
 }

@@ -49,8 +49,9 @@ final class Pacer {
     /**
      * @param position {@link #sentBytes} when the probe was sent
      * @param bytesAhead the bulk data that was in flight then
+     * @param onResponse runs when the response has arrived
      */
-    private record Probe(long payload, long sentAtMs, long position, long bytesAhead) {}
+    private record Probe(long payload, long sentAtMs, long position, long bytesAhead, Runnable onResponse) {}
 
     /** A run of responses whose delay has exceeded the target. */
     private record Lateness(long sinceMs, long bestFittingBytes) {}
@@ -119,6 +120,7 @@ final class Pacer {
             measureBase(roundTripMs, nowMs);
         }
         probeIfDue();
+        probe.onResponse().run();
         return allowance() > 0;
     }
 
@@ -173,7 +175,12 @@ final class Pacer {
     }
 
     private void probe() {
-        Probe probe = new Probe(nextPayload++, clock.monotonicMs(), sentBytes, sentBytes - arrivedBytes);
+        probe(() -> {});
+    }
+
+    /** Sends a probe now, whether or not one is due. */
+    void probe(Runnable onResponse) {
+        Probe probe = new Probe(nextPayload++, clock.monotonicMs(), sentBytes, sentBytes - arrivedBytes, onResponse);
         probes.add(probe);
         probedBytes = sentBytes;
         out.accept(new Message.Ping(false, probe.payload()));

@@ -113,7 +113,7 @@ public final class Session implements Link.Handler, SessionContext {
         this.in = new FrameReader(host.ablation());
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
-        this.keepalive = new Keepalive(link.profile(), nowMs());
+        this.keepalive = new Keepalive(link, nowMs());
         this.pacer = new Pacer(host.env().clock(), this::send);
         event(() -> {
             send(handshake.hello());
@@ -427,6 +427,11 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public void onBulkSent(int bytes) {
         pacer.onSent(bytes);
+    }
+
+    @Override
+    public void afterRoundTrip(Runnable task) {
+        pacer.probe(task);
     }
 
     @Override

@@ -34,6 +34,9 @@ public interface SessionContext {
     /** Counts a piece that was sent against {@link #bulkAllowance}. */
     void onBulkSent(int bytes);
 
+    /** Runs the task once all that was sent so far has arrived, and all that the remote peer had sent by then. */
+    void afterRoundTrip(Runnable task);
+
     /** The bytes that the link has accepted but not sent yet. */
     long queuedBytes();
 

@@ -1,0 +1,42 @@
+package io.ibid.server.sync;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.ibid.core.env.Inflow;
+import io.ibid.peer.transport.InflowMeter;
+import java.util.function.IntSupplier;
+
+/**
+ * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and devices of releases 0.1.0 and 0.2.0
+ * send 32 KiB in one. So each reading also checks whether the web server's buffer has grown since the reading before.
+ */
+final class SocketInflow {
+    private final InflowMeter frames = new InflowMeter();
+    private final IntSupplier bufferedBytes;
+
+    // The loop's.
+    private int bufferedAtLastReading;
+    private long lastReadingNs = System.nanoTime();
+
+    SocketInflow(IntSupplier bufferedBytes) {
+        this.bufferedBytes = bufferedBytes;
+    }
+
+    /** In the connection's thread. */
+    void onFrame(int bytes) {
+        frames.count(bytes);
+    }
+
+    /** Loop only. */
+    Inflow read() {
+        Inflow whole = frames.read();
+        int buffered = bufferedBytes.getAsInt();
+        long nowNs = System.nanoTime();
+        long silentMs = buffered > bufferedAtLastReading
+                ? Math.min(whole.silentMs(), NANOSECONDS.toMillis(nowNs - lastReadingNs))
+                : whole.silentMs();
+        bufferedAtLastReading = buffered;
+        lastReadingNs = nowNs;
+        return new Inflow(whole.bytes() + buffered, silentMs);
+    }
+}
