@@ -54,7 +54,19 @@ class ArchitectureTest {
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put(
                 "sync",
-                List.of("auth", "channel", "mesh", "store", "settings", "query", "crdt", "storage", "value", "env"));
+                List.of(
+                        "auth",
+                        "channel",
+                        "mesh",
+                        "relay",
+                        "store",
+                        "settings",
+                        "query",
+                        "crdt",
+                        "storage",
+                        "value",
+                        "env"));
+        IMPORTS.put("relay", List.of("auth", "store", "crdt", "value", "env"));
         IMPORTS.put("route", List.of("auth", "channel", "mesh", "value", "env"));
         IMPORTS.put("remote", List.of("auth", "channel", "route", "value", "env"));
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));

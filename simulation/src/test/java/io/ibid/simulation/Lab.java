@@ -98,8 +98,13 @@ final class Lab {
         this.ablation = ablation;
         this.machine = machine;
         network = new SimulatedNetwork(time, random.split(), latencyUsMax, machine.bytesPerSecond());
+        recordFrames();
+    }
+
+    /** Records the frames in {@link #sent}. Needed again after a test has replaced the network's tap. */
+    void recordFrames() {
         TreeMap<String, FrameReader> readers = new TreeMap<>();
-        network.tap((from, to, frame) -> {
+        network.addTap((from, to, frame) -> {
             if (frame[0] != 0) {
                 return; // of another channel than the session's
             }

@@ -150,6 +150,24 @@ public final class Slots {
         size = newSize;
     }
 
+    /** The same slots without the cells that are removals. */
+    public Slots live() {
+        Slots live = new Slots(size);
+        for (int i = 0; i < size; i++) {
+            Slot.Builder cells = new Slot.Builder();
+            for (int j = 0; j < slots[i].size(); j++) {
+                if (!(slots[i].cell(j) instanceof Cell.Tomb)) {
+                    cells.append(slots[i].dot(j), slots[i].cell(j));
+                }
+            }
+            Slot slot = cells.build();
+            if (slot != null) {
+                live.appendTrusted(keys[i], slot);
+            }
+        }
+        return live;
+    }
+
     public Slots copy() {
         return new Slots(Arrays.copyOf(keys, Math.max(1, size)), Arrays.copyOf(slots, Math.max(1, size)), size);
     }

@@ -13,6 +13,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
@@ -101,6 +102,7 @@ public final class SyncEngine {
                     published,
                     () -> intercepted(writer),
                     new Access(config.peerKey(), config.isServer()),
+                    new VersionVerifier(config.databaseId(), env.signatures()),
                     new Subscriptions(routing, env.timers(), this::onSubscriptionsChanged),
                     routing,
                     new TombstoneTtl(config.isServer(), config.tombstoneTtlHours()),

@@ -50,6 +50,7 @@ public final class Tuning {
         all.addAll(List.of(ListenerThreshold.values()));
         all.addAll(List.of(LoginThreshold.values()));
         all.addAll(List.of(QueryThreshold.values()));
+        all.addAll(List.of(RelayThreshold.values()));
         all.addAll(List.of(ReplicationThreshold.values()));
         all.addAll(List.of(RouteThreshold.values()));
         all.addAll(List.of(SdkThreshold.values()));

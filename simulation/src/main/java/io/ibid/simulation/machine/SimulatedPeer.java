@@ -15,6 +15,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.storage.Cursor;
@@ -294,6 +295,10 @@ public final class SimulatedPeer {
         }
 
         private void applyLogin() {
+            if (grant != null && grant.isServer()) {
+                SimulatedSignatures authority = new SimulatedSignatures(SimulatedAuthority.KEY);
+                database.sync().access().setSigner(new VersionSigner(databaseId, authority::sign));
+            }
             if (grant != null) {
                 database.setLogin(new Login(weakened(grant, grant.permissions()), List.of(SimulatedAuthority.KEY)));
             }

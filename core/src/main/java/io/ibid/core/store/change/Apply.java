@@ -6,8 +6,10 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
@@ -16,6 +18,7 @@ import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
@@ -24,6 +27,7 @@ import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -199,7 +203,7 @@ public final class Apply {
                             encoded(edited),
                             write.stub(),
                             () -> edited.record().vv(),
-                            0);
+                            ChangeValue.LOCAL);
                     touched.add(new Touch(write.key(), false));
                 } else {
                     merge(collection, write);
@@ -263,7 +267,7 @@ public final class Apply {
                     document,
                     write.stub(),
                     delta.vv().maxHlc(),
-                    0);
+                    ChangeValue.LOCAL);
             touched.add(new Touch(write.key(), false));
         }
     }
@@ -275,19 +279,28 @@ public final class Apply {
             Document document,
             @Nullable Stub stub,
             long nowHlc,
-            int origin) {
+            ChangeValue entry) {
         Encoded encoded = writer.encode(document, commit, change.hlc());
         if (encoded.removals() > 0 && Removals.forget(document, nowHlc, base.ablation())) {
             encoded = writer.encode(document, commit, change.hlc());
         }
-        tables.write(collection, key, record, encoded, stub, document::vv, origin);
+        tables.write(collection, key, record, encoded, stub, document::vv, entry);
         relieve();
     }
 
     // ---- units
 
-    /** A document with deltas of the unit merged into it: written once, behind the last one. */
-    private record Held(@Nullable Record record, Document document, boolean changed, int origin) {}
+    /**
+     * A document with deltas of the unit merged into it: written once, behind the last one.
+     *
+     * @param signed the last delta whose signature is to be stored
+     */
+    private record Held(
+            @Nullable Record record,
+            Document document,
+            boolean changed,
+            int origin,
+            IncomingUnit.@Nullable Staged signed) {}
 
     private void unit(Change.Unit unit) {
         int supplier = base.names().stores.number(unit.unit().supplier());
@@ -303,7 +316,7 @@ public final class Apply {
                     boolean absent = sameState && unit.absent().get(position);
                     PlainDocument plain = staged.plain();
                     if (absent && plain != null && !hasPast(staged.key())) {
-                        insert(staged.key(), plain, supplier);
+                        insert(staged.key(), plain, supplier, signedVersion(staged, plain.vv()));
                     } else {
                         Held held = absent ? absent(staged.key()) : load(staged.key());
                         write(staged.key(), merge(held, staged, supplier));
@@ -335,9 +348,15 @@ public final class Apply {
     }
 
     /** Stores a document of which nothing is known here, without a merge. */
-    private void insert(DocumentKey key, PlainDocument document, int supplier) {
+    private void insert(DocumentKey key, PlainDocument document, int supplier, @Nullable SignedVersion signed) {
         tables.write(
-                tables.collection(key.collection()), key, null, writer.encode(document), null, document::vv, supplier);
+                tables.collection(key.collection()),
+                key,
+                null,
+                writer.encode(document),
+                null,
+                document::vv,
+                new ChangeValue(false, supplier, false, signed));
         relieve();
         touch(key, supplier);
     }
@@ -356,7 +375,7 @@ public final class Apply {
 
     private Held load(DocumentKey key) {
         Record record = base.record(key);
-        return record == null ? absent(key) : new Held(record, record.document(), false, 0);
+        return record == null ? absent(key) : new Held(record, record.document(), false, 0, null);
     }
 
     /** An evicted document comes back with the changes of its retained copy. */
@@ -366,7 +385,7 @@ public final class Apply {
         if (copy != null) {
             document.merge(copy.document().extract(Known.NOTHING), commit, base.ablation());
         }
-        return new Held(null, document, false, 0);
+        return new Held(null, document, false, 0, null);
     }
 
     private Held merge(Held held, IncomingUnit.Staged staged, int supplier) {
@@ -393,8 +412,50 @@ public final class Apply {
                     staged.key().collection());
         }
         int origin = document.vv().equals(delta.vv()) ? supplier : 0;
-        boolean changed = held.changed() || outcome.changed() || held.record() == null;
-        return new Held(held.record(), document, changed, origin);
+        if (origin == 0 && !outcome.changed() && deletion == null && held.record() != null) {
+            // Only a signature is new, so the origin still has the whole document.
+            origin = held.changed()
+                    ? held.origin()
+                    : ChangeValue.of(base, held.record()).origin();
+        }
+        boolean isSigned = staged.signature() != null
+                && deletion == null
+                && (staged.isWhole() || document.vv().equals(delta.vv()))
+                && (held.signed() == null || !delta.vv().isAtMost(held.signed().vv()));
+        boolean changed = held.changed() || outcome.changed() || held.record() == null || isSigned;
+        return new Held(held.record(), document, changed, origin, isSigned ? staged : held.signed());
+    }
+
+    private ChangeValue entryOf(Held held) {
+        boolean isMerged = held.origin() == 0
+                && held.record() != null
+                && keepsSignatures()
+                && ChangeValue.of(base, held.record()).isReceived();
+        return new ChangeValue(
+                false,
+                held.origin(),
+                isMerged,
+                signedVersion(held.signed(), held.document().vv()));
+    }
+
+    private boolean keepsSignatures() {
+        return ((Change.Unit) change).unit().reception().keepsSignatures();
+    }
+
+    /** What is stored of the delta's signature, with a document that has these events. */
+    private @Nullable SignedVersion signedVersion(IncomingUnit.@Nullable Staged staged, VersionVector stored) {
+        VersionSignature signature = staged == null ? null : staged.signature();
+        if (staged == null || signature == null || !keepsSignatures()) {
+            return null;
+        }
+        if (staged.vv().equals(stored)) {
+            return new SignedVersion(signature, null);
+        }
+        return staged.isWhole()
+                ? new SignedVersion(
+                        signature,
+                        signature.signedForm(staged.vv(), staged.delta().slots()))
+                : null;
     }
 
     /** The deletion that the sender has missed, if the delta is a stale copy of a document whose tombstone was purged here. */
@@ -418,7 +479,7 @@ public final class Apply {
                     held.document(),
                     null,
                     change.hlc(),
-                    held.origin());
+                    entryOf(held));
             touch(key, held.origin());
         }
     }

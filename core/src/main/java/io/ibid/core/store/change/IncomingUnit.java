@@ -6,6 +6,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.store.record.VersionSignature;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,8 @@ public interface IncomingUnit {
         private final DocumentKey key;
         private final @Nullable PlainDocument plain;
 
+        private @Nullable VersionSignature signature;
+
         /** Of a plain document, null until it is needed. */
         private @Nullable Delta delta;
 
@@ -69,6 +72,22 @@ public interface IncomingUnit {
         public Staged(DocumentKey key, PlainDocument plain) {
             this.key = key;
             this.plain = plain;
+        }
+
+        /** Adds the signature that came with the delta, and returns this. */
+        public Staged signed(@Nullable VersionSignature byServer) {
+            signature = byServer;
+            return this;
+        }
+
+        /** A server's signature on the sender's version; not verified. */
+        public @Nullable VersionSignature signature() {
+            return signature;
+        }
+
+        /** Whether the delta has all cells of the sender's version. */
+        public boolean isWhole() {
+            return floor().isEmpty();
         }
 
         public DocumentKey key() {

@@ -1,7 +1,9 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.Value;
 
 /**
@@ -31,6 +33,21 @@ public interface Reception {
     /** Whether the supplier may change the document. Asked about all of them. */
     default boolean admits(DocumentKey key) {
         return true;
+    }
+
+    /** Whether a version that a server has signed is accepted from this sender, which may not change the document. */
+    default boolean admitsSigned(DocumentKey key) {
+        return false;
+    }
+
+    /** Whether an authority of this database has signed the version. */
+    default boolean isSigned(DocumentKey key, Delta signedForm, VersionSignature signature) {
+        return false;
+    }
+
+    /** Whether signatures are stored, to be passed on. */
+    default boolean keepsSignatures() {
+        return false;
     }
 
     /** Whether the supplier may learn which version of the document is here. Only asked where it may not change the document. */

@@ -108,7 +108,7 @@ final class TableWriter {
      *
      * @param stub the document's stub after a local write; null for a change from a remote peer
      * @param vv the document's version vector
-     * @param origin the number of the store that brought it, 0 for none
+     * @param entry for the change index
      */
     void write(
             int collection,
@@ -117,14 +117,14 @@ final class TableWriter {
             Encoded after,
             @Nullable Stub stub,
             Supplier<VersionVector> vv,
-            int origin) {
+            ChangeValue entry) {
         DocumentId id = key.id();
         collections.add(key.collection());
         batch.put(Keys.document(collection, id), after.at(commit));
         if (before != null) {
             batch.removeOnce(Keys.change(collection, before.commit(), id));
         }
-        batch.put(Keys.change(collection, commit, id), new ChangeValue(false, origin).encode());
+        batch.put(Keys.change(collection, commit, id), entry.encode());
         Record pending = base.pending(key, after);
         indexes.write(key.collection(), id, before, pending);
         feeds.write(collection, key, before, pending);

@@ -53,6 +53,7 @@ final class UnitDecision {
     private final BitSet absent = new BitSet();
     private final BitSet unwanted = new BitSet();
     private final Refusals refusals;
+    private final SignedEntries signed;
     private final LatestChanges news = new LatestChanges();
     private final long believedUpTo;
     private int late;
@@ -66,6 +67,7 @@ final class UnitDecision {
         this.ablation = image.ablation();
         this.unit = unit;
         this.refusals = refusals;
+        this.signed = new SignedEntries(head, unit.reception());
         this.believedUpTo = head.believedUpTo();
     }
 
@@ -76,8 +78,7 @@ final class UnitDecision {
             if (!needed.isEmpty()) {
                 return new Need(needed.stream()
                         .limit(StoreThreshold.UNIT_NEEDED_DOCUMENTS.cap(needed.cardinality()))
-                        .mapToObj(position -> deltas.again(position).key())
-                        .map(key -> new Need.Document(key, head.vv(key)))
+                        .mapToObj(position -> need(deltas.again(position)))
                         .toList());
             }
         }
@@ -98,6 +99,11 @@ final class UnitDecision {
                 late,
                 accepted.isEmpty() ? List.of() : unit.sidePuts(),
                 head.effects(image.identity().epoch()));
+    }
+
+    private Need.Document need(IncomingUnit.Staged staged) {
+        DocumentKey key = staged.key();
+        return new Need.Document(key, signed.needsWhole(staged, head.record(key)) ? VersionVector.EMPTY : head.vv(key));
     }
 
     /** Decides on the first delta of each document, and notes the others. */
@@ -124,7 +130,7 @@ final class UnitDecision {
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
-        if (!unit.reception().admits(key)) {
+        if (!unit.reception().admits(key) && !signed.admits(staged)) {
             VersionVector here = unit.reception().mayReveal(key) ? head.vv(key) : VersionVector.EMPTY;
             refuse(staged, here, new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER));
             return true;
@@ -160,18 +166,24 @@ final class UnitDecision {
         VersionVector vv = staged.vv();
         Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
-        if (!staged.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR)) {
+        if ((!staged.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR))
+                || signed.needsWhole(staged, record)) {
             needed.set(position);
         } else if (record == null && !isWanted(staged)) {
             unwanted.set(position);
-        } else if (vv.isAtMost(here)) {
-            behind.set(position, !here.isAtMost(vv));
+        } else if (vv.isAtMost(here) && !signed.addsSignature(staged, record)) {
+            behind.set(position, needsRepair(key, here, vv));
         } else if (record == null ? fitsAbsent(staged) : fits(record, here, staged.delta())) {
             accept(position, vv, record == null);
             follow(key, here, vv);
         } else {
             refusals.add(Refusals.Reason.BOUNDS, key);
         }
+    }
+
+    /** A sender that may not write is not repaired: it may hold more than the signed version that it has sent, and would answer in kind. */
+    private boolean needsRepair(DocumentKey key, VersionVector here, VersionVector sent) {
+        return !here.isAtMost(sent) && unit.reception().admits(key);
     }
 
     /** Decodes the record only if it is large enough to come near a bound. */
@@ -278,8 +290,15 @@ final class UnitDecision {
         List.of(needed, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
         DocumentKey key = deltas.again(chain[0]).key();
         Course course = new Course(head.record(key));
+        boolean hasWhole = false;
         for (int position : chain) {
-            follow(course, deltas.again(position), position);
+            IncomingUnit.Staged staged = deltas.again(position);
+            hasWhole |= staged.isWhole();
+            if (!hasWhole && position == chain[chain.length - 1] && signed.needsWhole(staged, course.record)) {
+                needed.set(position);
+                return;
+            }
+            follow(course, staged, position);
         }
         conclude(key, course, chain);
     }
@@ -293,7 +312,7 @@ final class UnitDecision {
             course.missing = course.missing.join(delta.vv());
         } else if (!DocumentBounds.fits(course.document, delta) || (course.record == null && !fitsAbsent(staged))) {
             course.refused = course.refused.join(delta.vv());
-        } else if (course.document.merge(delta, 1, ablation).changed()) {
+        } else if (course.document.merge(delta, 1, ablation).changed() || signed.addsSignature(staged, course.record)) {
             course.news.add(position);
             head.observe(delta.vv());
         }
@@ -313,7 +332,7 @@ final class UnitDecision {
                     case SOME -> isSelected(key, course.document);
                 };
         if (wanted && course.news.isEmpty()) {
-            behind.set(chain[chain.length - 1], !course.here.isAtMost(course.last));
+            behind.set(chain[chain.length - 1], needsRepair(key, course.here, course.last));
         } else if (wanted) {
             course.news.forEach(accepted::set);
             follow(key, course.here, course.document.vv());

@@ -1,6 +1,9 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -10,18 +13,55 @@ import org.jspecify.annotations.Nullable;
  * The value of an entry of the change index. Immutable.
  *
  * @param origin the number of the store that brought the change, 0 for none
+ * @param isMerged whether the document is a merge of versions from several stores, none of which had all of it, and of no local one
+ * @param signed null unless a server has signed the document
  */
-public record ChangeValue(boolean evicted, int origin) {
+public record ChangeValue(
+        boolean evicted,
+        int origin,
+        boolean isMerged,
+        @Nullable SignedVersion signed) {
 
     private static final int WRITTEN = 0;
     private static final int EVICTED = 1;
+    private static final int MERGED = 2;
+
+    /** Of a local write. */
+    public static final ChangeValue LOCAL = new ChangeValue(false, 0);
+
+    public ChangeValue(boolean evicted, int origin) {
+        this(evicted, origin, false, null);
+    }
+
+    /** The entry of a stored document. */
+    public static ChangeValue of(Image image, Record record) {
+        byte[] key = Keys.change(image.collection(record.key().collection()), record.commit(), record.id());
+        byte[] value = image.snapshot().get(key);
+        return value == null ? LOCAL : Corruption.read(key, () -> decode(new ByteReader(value)));
+    }
+
+    /** Whether other stores have every change of the document. */
+    public boolean isReceived() {
+        return origin != 0 || isMerged;
+    }
 
     public byte[] encode() {
-        return new ByteWriter(16).u8(evicted ? EVICTED : WRITTEN).varint(origin).toByteArray();
+        ByteWriter out = new ByteWriter(16)
+                .u8(evicted ? EVICTED : isMerged ? MERGED : WRITTEN)
+                .varint(origin);
+        if (signed != null) {
+            signed.write(out);
+        }
+        return out.toByteArray();
     }
 
     public static ChangeValue decode(ByteReader in) {
-        ChangeValue value = new ChangeValue(in.varint(EVICTED) == EVICTED, in.varint(Integer.MAX_VALUE));
+        int kind = in.varint(MERGED);
+        ChangeValue value = new ChangeValue(
+                kind == EVICTED,
+                in.varint(Integer.MAX_VALUE),
+                kind == MERGED,
+                in.remaining() == 0 ? null : SignedVersion.read(in));
         in.expectEnd();
         return value;
     }

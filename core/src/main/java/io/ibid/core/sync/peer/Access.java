@@ -1,12 +1,16 @@
 package io.ibid.core.sync.peer;
 
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.relay.Handover;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count: this peer's sync scopes,
@@ -25,6 +29,7 @@ public final class Access {
     private boolean isRegional;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile Login login = Login.NONE;
+    private volatile @Nullable VersionSigner signer;
 
     /** @param isServer whether this peer is a server */
     public Access(PeerKey self, boolean isServer) {
@@ -60,6 +65,32 @@ public final class Access {
 
     public void setLogin(Login next) {
         login = next;
+    }
+
+    /** Lets this server sign the versions that it sends to read-only devices. Must precede the login that names its authority. */
+    public void setSigner(VersionSigner next) {
+        signer = next;
+    }
+
+    /** A regional server and its upstream have different authorities. */
+    public boolean supportsSignedVersions(boolean towardUpstream) {
+        return isServer ? signer != null && !towardUpstream : keepsSignatures();
+    }
+
+    /** Whether this peer is a device with a login. A server signs for itself. */
+    public boolean keepsSignatures() {
+        return !isServer && !login.authorities().isEmpty();
+    }
+
+    /** What this peer hands over of the documents that the remote peer may read. A regional server answers for all that it holds. */
+    public Handover handover(RemotePeer remote) {
+        Permissions own = remote.checksLogin() && !isServer ? login.grant().permissions() : Permissions.ALL;
+        return new Handover(
+                own.write(),
+                remote.grant().permissions().write(),
+                remote.isServer(),
+                remote.supportsSignedVersions() && supportsSignedVersions(remote.isUpstream()),
+                signer);
     }
 
     /** Whether this peer sends the collection to this kind of peer at all. */

@@ -73,6 +73,16 @@ public record RemotePeer(
         return has(Message.Hello.RANKED_LINKS);
     }
 
+    /** Whether it verifies and passes on the versions that a server has signed. */
+    public boolean supportsSignedVersions() {
+        return has(Message.Hello.SIGNED_VERSIONS);
+    }
+
+    /** Whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and no permissions apply. */
+    public boolean checksLogin() {
+        return isServer() || grant.issuedAtMs() > 0;
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

@@ -1,9 +1,12 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -23,6 +26,7 @@ import java.util.TreeSet;
 final class AcceptancePolicy implements Reception {
     private final Access access;
     private final RemotePeer remote;
+    private final VersionVerifier verifier;
     private final boolean isServer;
     private final boolean resurrects;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
@@ -38,6 +42,7 @@ final class AcceptancePolicy implements Reception {
         SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
         access = host.access();
         remote = context.remote();
+        verifier = host.verifier();
         isServer = access.serves(remote);
         resurrects = host.tombstones().resurrects() || remote.resurrects();
         hasEverything = complete.contains(QueryKey.EVERYTHING);
@@ -53,6 +58,21 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean admits(DocumentKey key) {
         return access.mayWrite(remote, key) && access.mayReceive(key);
+    }
+
+    @Override
+    public boolean admitsSigned(DocumentKey key) {
+        return access.mayRead(remote, key) && access.mayReceive(key);
+    }
+
+    @Override
+    public boolean isSigned(DocumentKey key, Delta signedForm, VersionSignature signature) {
+        return verifier.isSigned(access.login().authorities(), key, signedForm, signature);
+    }
+
+    @Override
+    public boolean keepsSignatures() {
+        return access.keepsSignatures();
     }
 
     @Override

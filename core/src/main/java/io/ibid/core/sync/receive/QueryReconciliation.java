@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.relay.Handover;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.Fingerprint;
@@ -100,6 +101,7 @@ final class QueryReconciliation {
     private record Inventory(ItemSet.@Nullable Builder items, boolean hasUnselectedCopies) {}
 
     private final ReceiveContext context;
+    private final Handover handover;
     private final SessionKey key;
     private final long query;
     private final Selection selection;
@@ -120,6 +122,7 @@ final class QueryReconciliation {
             Purpose purpose,
             Listener listener) {
         this.context = context;
+        this.handover = context.host().access().handover(context.remote());
         this.key = key;
         this.query = query;
         this.selection = selection;
@@ -136,7 +139,7 @@ final class QueryReconciliation {
         long commit = snapshot.commitId();
         key.onScanStarted(selection, commit);
         Supplier<Inventory> scan = () -> new Inventory(
-                selection.items(snapshot, key.hash(), context::mayCompare),
+                selection.items(snapshot, key.hash(), context::mayCompare, handover),
                 candidates != null && candidates.exist(snapshot));
         context.offload(scan, task -> {
             key.onScanEnded(
@@ -267,7 +270,10 @@ final class QueryReconciliation {
                 snapshot,
                 key.hash(),
                 (record, hash) -> wanted.computeIfPresent(
-                        hash, (same, none) -> context.mayCompare(record.key()) ? record.vv() : none));
+                        hash,
+                        (same, none) -> context.mayCompare(record.key()) && !handover.lacksSignature(snapshot, record)
+                                ? record.vv()
+                                : none));
         return wanted;
     }
 

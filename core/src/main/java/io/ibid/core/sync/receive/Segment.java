@@ -122,7 +122,7 @@ final class Segment {
             for (IncomingUnit.Staged entry = scan.nextIncludingDropped();
                     entry != null;
                     entry = scan.nextIncludingDropped()) {
-                hash.add(entry.key(), entry.delta());
+                hash.add(entry.key(), entry.delta(), entry.signature() != null);
             }
             IncomingUnit.Staged first = scan.get(0);
             known = new Message.Run(ContentHash.ofVersion(first.key(), first.vv()), scan.nextIndex, hash.finish());

@@ -8,6 +8,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
@@ -27,6 +28,8 @@ import java.util.function.Function;
 final class StagedBlock {
     /** In place of a shape's number. */
     private static final int DELTA = 0;
+
+    private static final byte[] UNSIGNED = {};
 
     private final byte[] bytes;
     private final List<String> collections;
@@ -65,6 +68,11 @@ final class StagedBlock {
         ByteReader in = new ByteReader(bytes, starts[index], index + 1 < size() ? starts[index + 1] : bytes.length);
         in.varint();
         DocumentKey key = new DocumentKey(collections.get((int) in.varint()), DocumentId.read(in, in.count(1)));
+        byte[] signature = in.blob();
+        return read(key, in).signed(signature.length == 0 ? null : VersionSignature.decode(signature));
+    }
+
+    private IncomingUnit.Staged read(DocumentKey key, ByteReader in) {
         int shape = (int) in.varint();
         if (shape == DELTA) {
             return new IncomingUnit.Staged(key, DeltaCodec.read(in));
@@ -114,9 +122,11 @@ final class StagedBlock {
         private void writeEntry(Message.Entry next) {
             DocumentKey key = next.key();
             PlainDocument plain = next.plain();
+            VersionSignature signature = next.signature();
             entry.clear()
                     .varint(numberOf(key.collection(), collections))
-                    .blob(key.id().bytes());
+                    .blob(key.id().bytes())
+                    .blob(signature == null ? UNSIGNED : signature.encode());
             if (plain == null) {
                 DeltaCodec.write(entry.varint(DELTA), next.delta());
                 return;

@@ -23,7 +23,8 @@ final class EntryBuffer {
     /** An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all. */
     record Reference(long position, int bytes, boolean isPiece, int index) {}
 
-    private record Held(DocumentKey key, Delta delta, int bytes) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Held(DocumentKey key, Delta delta, byte[] signature, int bytes) {}
 
     private final int lane;
     private final FrameWriter out;
@@ -50,18 +51,19 @@ final class EntryBuffer {
         return !held.isEmpty() || remote.runFrom(key, vv) != null;
     }
 
-    void append(DocumentKey key, PlainFields plain) {
-        onEncoded(out.lane(lane).append(key, plain));
+    void append(DocumentKey key, PlainFields plain, byte[] signature) {
+        onEncoded(out.lane(lane).signed(signature).append(key, plain));
     }
 
-    void append(DocumentKey key, Delta delta) {
+    /** @param signature encoded; empty for none */
+    void append(DocumentKey key, Delta delta, byte[] signature) {
         if (mayBeStaged(key, delta.vv())) {
-            Held entry = new Held(key, delta, DeltaCodec.encode(delta).length);
+            Held entry = new Held(key, delta, signature, DeltaCodec.encode(delta).length);
             held.add(entry);
             heldBytes += entry.bytes;
             compareHeld(true);
         } else {
-            encode(key, delta);
+            encode(key, delta, signature);
         }
     }
 
@@ -86,14 +88,16 @@ final class EntryBuffer {
                 }
             } else {
                 Held first = removeHeld();
-                encode(first.key, first.delta);
+                encode(first.key, first.delta, first.signature);
             }
         }
     }
 
     private boolean beginsWith(Message.Run run) {
         ContentHash.OfEntries hash = new ContentHash.OfEntries();
-        held.stream().limit(run.entries()).forEach(entry -> hash.add(entry.key, entry.delta));
+        held.stream()
+                .limit(run.entries())
+                .forEach(entry -> hash.add(entry.key, entry.delta, entry.signature.length > 0));
         return hash.finish().equals(run.hash());
     }
 
@@ -102,8 +106,8 @@ final class EntryBuffer {
         return held.remove();
     }
 
-    private void encode(DocumentKey key, Delta delta) {
-        LaneWriter writer = out.lane(lane);
+    private void encode(DocumentKey key, Delta delta, byte[] signature) {
+        LaneWriter writer = out.lane(lane).signed(signature);
         onEncoded(delta.isDigest() ? writer.appendDigest(key, delta.vv()) : writer.append(key, delta));
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.auth.Rules;
+import io.ibid.core.relay.Handover;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects changes of our filter toward the remote peer, that is, of our sync scopes and the peer's read rules. A <i>tag</i> is a number
+ * Detects changes of our filter toward the remote peer, that is, of our sync scopes, the peer's read rules and our {@link Handover}. A <i>tag</i> is a number
  * that stands for the filter of one collection. The peer stores the tags with its resume token, because a token covers only the documents
  * that passed the filter at that time. A tag cannot show whether a filter became narrower or wider, so any change counts as wider. Loop
  * only.
@@ -46,12 +47,12 @@ final class FilterTags {
 
     /**
      * Adds the read rules of a collection to the filter. Permissions deny every collection that they do not list, so only the collections
-     * that the remote peer names can have tags.
+     * that the remote peer names can have tags, and those of which a document was withheld.
      *
      * @return whether the collection is new, and the remote peer may read nothing of it
      */
     boolean include(String collection) {
-        long tag = access.readTag(remote, collection);
+        long tag = access.handover(remote).tag(collection, access.readTag(remote, collection));
         if (tag == UNRESTRICTED || readRules.put(collection, tag) != null) {
             return false;
         }
@@ -107,6 +108,7 @@ final class FilterTags {
 
     /** Whether these collections (null: all) still have the earlier tags. */
     boolean areUnchanged(SortedMap<String, Long> earlier, @Nullable SortedSet<String> collections) {
+        earlier.keySet().forEach(this::include);
         return differing(earlier, current()).stream()
                 .noneMatch(changed -> collections == null || collections.contains(changed));
     }

@@ -211,8 +211,8 @@ final class SendReconciliation {
         }
         offload(
                 run,
-                () -> Optional.ofNullable(
-                        selection.items(snapshot, context.key().hash(), key -> access.mayRead(remote, key))),
+                () -> Optional.ofNullable(selection.items(
+                        snapshot, context.key().hash(), key -> access.mayRead(remote, key), access.handover(remote))),
                 snapshot::close,
                 ours -> ours.ifPresentOrElse(items -> compareFingerprints(run, items, theirs), () -> decline(run)));
     }

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.relay.Handover;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
@@ -109,9 +110,35 @@ final class SendStream {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
         if (checkAccess(key) || (isRepair && context.isAblated(Ablation.Switch.ECHOLEAK))) {
-            write(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
+            handOver(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().clearSoon(key);
+        }
+    }
+
+    private void handOver(Record record, Known base, boolean isDigest) {
+        Handover handover = context.host().access().handover(context.remote());
+        if (handover.isSentAsUsual(record.key())) {
+            write(record, base, isDigest);
+            return;
+        }
+        Handover.Offer offer;
+        try (Published snapshot = context.host().published()) {
+            offer = handover.offer(snapshot, record);
+        }
+        if (offer.signedForm() != null) {
+            writeDelta(
+                    record,
+                    isDigest ? Delta.digest(offer.signedForm().vv()) : offer.signedForm(),
+                    isDigest,
+                    offer.signature());
+        }
+        if (offer.sendsStored()) {
+            write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : Handover.UNSIGNED);
+        } else if (offer.signedForm() == null) {
+            context.tags().include(record.key().collection()); // so that a wider login sends the document after all
+            context.statistics().countUnsigned(record.key());
+            context.setAside().clearSoon(record.key());
         }
     }
 
@@ -139,23 +166,36 @@ final class SendStream {
 
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
+        return write(record, base, isDigest, Handover.UNSIGNED);
+    }
+
+    private boolean write(Record record, Known base, boolean isDigest, byte[] signature) {
         DocumentKey key = record.key();
         PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record, shapes());
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
-            buffer.append(key, plain);
+            buffer.append(key, plain, signature);
             onWritten(key);
             return true;
         }
         Delta delta = isDigest ? Delta.digest(record.vv()) : record.document().extract(base);
+        return writeDelta(record, delta, isDigest, signature);
+    }
+
+    private boolean writeDelta(Record record, Delta delta, boolean isDigest, byte[] signature) {
+        DocumentKey key = record.key();
         SetAsideReason violation = EntryBounds.violation(
-                key, delta, isDigest ? 0 : record.sizeBytes(), context.remote().supportsLargeVectors());
+                key,
+                delta,
+                isDigest ? 0 : record.sizeBytes(),
+                context.remote().supportsLargeVectors(),
+                signature.length);
         if (violation != null) {
             context.setAside().addUnsendable(record, violation);
             return false;
         }
-        buffer.append(key, delta);
+        buffer.append(key, delta, signature);
         onWritten(key);
         return true;
     }

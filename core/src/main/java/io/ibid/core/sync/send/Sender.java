@@ -627,6 +627,15 @@ public final class Sender {
                 && SyncThreshold.IDLE_DICTIONARY_MS.isExceededBy(context.nowMs() - unit.lastCutAtMs());
     }
 
+    /** Some documents that our own login cannot hand over. */
+    public List<DocumentKey> unsigned() {
+        try (Published now = host.published()) {
+            return host.access()
+                    .handover(remote)
+                    .stillWithheld(now, context.statistics().unsigned());
+        }
+    }
+
     public SenderStatistics statistics() {
         return context.statistics();
     }

@@ -1,8 +1,12 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.RelayThreshold;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Counts what a sender has in flight and what it has withheld in one session, for the status rows. Loop only. */
 public final class SenderStatistics {
@@ -21,6 +25,9 @@ public final class SenderStatistics {
 
     private SortedMap<String, Withheld> withheldByCollection = Collections.emptySortedMap();
     private long withheldBySubscription;
+
+    /** The last documents that our own login could not hand over. */
+    private List<DocumentKey> unsigned = List.of();
 
     void countSentDocument() {
         unacknowledgedDocuments++;
@@ -50,6 +57,18 @@ public final class SenderStatistics {
 
     void countWithheldByPermission(String collection) {
         withheld(collection).byPermission++;
+    }
+
+    void countUnsigned(DocumentKey key) {
+        countWithheldByPermission(key.collection());
+        unsigned = Stream.concat(Stream.of(key), unsigned.stream().filter(other -> !other.equals(key)))
+                .limit(RelayThreshold.REMEMBERED_WITHHELD_DOCUMENTS.cap(unsigned.size() + 1))
+                .toList();
+    }
+
+    /** The last documents that our own login could not hand over. Some may have been signed and sent since. */
+    List<DocumentKey> unsigned() {
+        return unsigned;
     }
 
     void countWithheldBySubscription(long documents) {

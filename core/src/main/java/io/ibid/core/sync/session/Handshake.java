@@ -87,6 +87,7 @@ final class Handshake {
                 | Message.Hello.RANKED_LINKS
                 | Message.Hello.ROUTING
                 | Message.Hello.RESUMES
+                | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                 | (host.config().compresses() ? Message.Hello.LZ4 : 0);

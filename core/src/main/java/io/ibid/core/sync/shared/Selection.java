@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.relay.Handover;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.RecordScan;
@@ -53,7 +54,8 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
     }
 
     /** Scans for the items of a reconciliation. Returns null if there are too many. */
-    public ItemSet.@Nullable Builder items(Published published, ItemHash hash, Predicate<DocumentKey> passes) {
+    public ItemSet.@Nullable Builder items(
+            Published published, ItemHash hash, Predicate<DocumentKey> passes, Handover handover) {
         ItemSet.Builder items = new ItemSet.Builder();
         for (String collection : collections) {
             try (RecordScan scan = published.records(collection)) {
@@ -62,7 +64,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
                         if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
                             return null;
                         }
-                        items.add(hash.item(record.key(), record.vv()));
+                        items.add(hash.item(record.key(), handover.compared(published, record)));
                     }
                 }
             }

@@ -2,6 +2,7 @@ package io.ibid.core.sync.shared;
 
 import io.ibid.core.env.Env;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -31,6 +32,7 @@ public record SyncHost(
         Supplier<Published> snapshots,
         Supplier<Writer> writers,
         Access access,
+        VersionVerifier verifier,
         Subscriptions subscriptions,
         RoutingFields routing,
         TombstoneTtl tombstones,

@@ -3,6 +3,7 @@ package io.ibid.core.sync.status;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.SetAside;
 import io.ibid.core.sync.session.Session;
@@ -31,12 +32,14 @@ public record SyncFacts(
      * @param clockAheadMs how far its clock was ahead of this peer's at the handshake
      * @param subscriptions none for a server, which subscribes to everything without a query
      * @param withheld the collections that its sync scopes withhold from this peer
+     * @param unsigned some documents that this peer may not write, and cannot pass on to it with a server's signature
      */
     public record Neighbour(
             RemotePeer peer,
             long clockAheadMs,
             List<SubscriptionQuery> subscriptions,
             List<String> withheld,
+            List<DocumentKey> unsigned,
             SetAside setAside) {
 
         /** Loop only. */
@@ -46,6 +49,7 @@ public record SyncFacts(
                     session.remoteClockAheadMs(),
                     session.sender().queries(),
                     session.receiver().withheldCollections(),
+                    session.sender().unsigned(),
                     session.progress().setAside());
         }
 

@@ -44,11 +44,11 @@ public record ContentHash(long high, long low) implements Comparable<ContentHash
         private final MessageDigest sha256 = Sha256.digest();
         private final ByteWriter entry = new ByteWriter();
 
-        public void add(DocumentKey key, Delta delta) {
+        public void add(DocumentKey key, Delta delta, boolean isSigned) {
             version(entry.clear(), key, delta.vv());
             delta.reap().write(entry);
             delta.floor().write(entry);
-            entry.u8(delta.complete() ? 1 : 0);
+            entry.u8((delta.complete() ? 1 : 0) | (isSigned ? 2 : 0));
             Cbor.write(
                     entry,
                     delta.hint() == null ? Value.Struct.EMPTY : delta.hint().fields());

@@ -30,10 +30,16 @@ public final class EntryBounds {
      */
     public static @Nullable SetAsideReason violation(
             DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors) {
+        return violation(key, delta, recordBytes, takesLargeVectors, 0);
+    }
+
+    /** Likewise, for an entry with a signature of so many bytes. */
+    public static @Nullable SetAsideReason violation(
+            DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors, int signatureBytes) {
         if (!takesLargeVectors && hasLargeVector(delta)) {
             return SetAsideReason.BOUNDS;
         }
-        return isTooLarge(key, delta, recordBytes) ? SetAsideReason.TOO_LARGE : null;
+        return isTooLarge(key, delta, recordBytes, signatureBytes) ? SetAsideReason.TOO_LARGE : null;
     }
 
     /** Whether every reader accepts the document. If that is not certain, {@link #violation} decides on its delta. */
@@ -56,7 +62,7 @@ public final class EntryBounds {
     }
 
     /** A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even to encode. */
-    private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes) {
+    private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes, int signatureBytes) {
         Slots slots = delta.slots();
         long pathChars = 0;
         long items = 3L * delta.vv().size() + delta.epochs().size();
@@ -67,7 +73,7 @@ public final class EntryBounds {
         for (Path path : delta.epochs().keySet()) {
             pathChars += path.chars();
         }
-        if (!SyncThreshold.ENTRY_BYTES.isExceededBy(bytesAtMost(pathChars, items, recordBytes))) {
+        if (!SyncThreshold.ENTRY_BYTES.isExceededBy(bytesAtMost(pathChars, items, recordBytes) + signatureBytes)) {
             return false;
         }
         if (SyncThreshold.ENTRY_BYTES.isExceededBy(pathChars)) {
@@ -76,6 +82,6 @@ public final class EntryBounds {
         ByteWriter alone = new ByteWriter();
         new EntryWriter(new DictionaryWriter(0)).write(alone, key, delta);
         // In a lane's fuller dictionaries each number may take one more byte.
-        return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items);
+        return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items + signatureBytes);
     }
 }

@@ -12,6 +12,7 @@ import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.PlainDocument;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
@@ -50,10 +51,20 @@ final class EntryReader {
         }
         List<Message.Entry> entries = new ArrayList<>(bodies.size());
         for (ByteReader body : bodies) {
-            entries.add(read(body));
+            entries.add(body.peek() == EntryWriter.SIGNED ? readSigned(body) : read(body));
         }
         plainSlots = null;
         return entries;
+    }
+
+    private Message.Entry readSigned(ByteReader in) {
+        VersionSignature signature = VersionSignature.decode(in.skip(1).blob());
+        Message.Entry entry = read(in);
+        PlainDocument plain = entry.plain();
+        if (!signature.fits(plain == null ? entry.delta().vv() : plain.vv())) {
+            throw new ProtocolException("CHUNK with a signature that does not fit its entry");
+        }
+        return entry.withSignature(signature);
     }
 
     private Message.Entry read(ByteReader in) {

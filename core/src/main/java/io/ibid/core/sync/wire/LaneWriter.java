@@ -21,6 +21,14 @@ public final class LaneWriter {
         this.entries = new EntryWriter(dictionaries);
     }
 
+    /** Starts the next entry with an encoded signature, unless that is empty. Returns this. */
+    public LaneWriter signed(byte[] signature) {
+        if (signature.length > 0) {
+            entry.u8(EntryWriter.SIGNED).blob(signature);
+        }
+        return this;
+    }
+
     /**
      * Appends one document's change to the stream.
      *
@@ -29,14 +37,12 @@ public final class LaneWriter {
      *     not blame the remote peer
      */
     public int append(DocumentKey key, Delta delta) {
-        entry.clear();
         entries.write(entry, key, delta);
         return appendEntry(key);
     }
 
     /** Like {@link #append(DocumentKey, Delta)} for the delta of the whole document. */
     public int append(DocumentKey key, PlainFields document) {
-        entry.clear();
         entries.write(entry, key, document);
         return appendEntry(key);
     }
@@ -47,7 +53,6 @@ public final class LaneWriter {
      * @return the bytes appended
      */
     public int appendDigest(DocumentKey key, VersionVector vv) {
-        entry.clear();
         entries.writeDigest(entry, key, vv);
         return appendEntry(key);
     }
@@ -68,6 +73,7 @@ public final class LaneWriter {
         if (SyncThreshold.LANE_BUFFER_BYTES.isExceededBy(entry.size())) {
             entry.discardBuffer();
         }
+        entry.clear();
         return bytes;
     }
 

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.List;
@@ -76,6 +77,8 @@ public sealed interface Message {
         public static final long ROUTING = 512;
         /** Every transfer resumes: lane 0 has checkpoints, and {@link Staged} and {@link Reuse} are understood. */
         public static final long RESUMES = 4096;
+        /** Entries may carry a server's signature, which the peer verifies and passes on. A server signs. */
+        public static final long SIGNED_VERSIONS = 65_536;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -291,21 +294,38 @@ public sealed interface Message {
         private final DocumentKey key;
         private final @Nullable Delta delta;
         private final @Nullable PlainDocument plain;
+        private final @Nullable VersionSignature signature;
 
         public Entry(DocumentKey key, Delta delta) {
-            this.key = key;
-            this.delta = delta;
-            this.plain = null;
+            this(key, delta, null, null);
         }
 
         Entry(DocumentKey key, PlainDocument plain) {
+            this(key, null, plain, null);
+        }
+
+        private Entry(
+                DocumentKey key,
+                @Nullable Delta delta,
+                @Nullable PlainDocument plain,
+                @Nullable VersionSignature signature) {
             this.key = key;
-            this.delta = null;
+            this.delta = delta;
             this.plain = plain;
+            this.signature = signature;
         }
 
         public DocumentKey key() {
             return key;
+        }
+
+        /** A server's signature on the sender's version; null for none. */
+        public @Nullable VersionSignature signature() {
+            return signature;
+        }
+
+        public Entry withSignature(@Nullable VersionSignature byServer) {
+            return new Entry(key, delta, plain, byServer);
         }
 
         /** Decodes a plain document at each call. */

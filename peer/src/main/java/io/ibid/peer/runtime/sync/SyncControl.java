@@ -9,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.status.SyncFacts;
@@ -124,6 +125,7 @@ public final class SyncControl {
      * @param requiresCredentials whether peers on loopback need a certificate too, as they do when a provider is configured
      */
     public void actAsServer(CertificateAuthority authority, boolean requiresCredentials) {
+        database.sync().access().setSigner(new VersionSigner(database.databaseId(), authority::sign));
         transport.actAsServer(authority, requiresCredentials);
     }
 

@@ -1,0 +1,162 @@
+package io.ibid.core.relay;
+
+import io.ibid.core.auth.Rules;
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.SignedVersion;
+import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Sha256;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what this peer hands over to one remote peer, of a document that the remote peer may read.
+ *
+ * <ul>
+ *   <li>A peer that may write the document sends it as usual. For a remote peer that may not, it adds the signature that it has or makes.
+ *   <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to the document, so
+ *       that the remote peer's refusal is listed.
+ * </ul>
+ *
+ * @param own what the remote peer lets this peer write
+ * @param remote what the remote peer may write
+ * @param remoteVerifies whether both peers exchange signatures
+ * @param signer null unless this peer is a server
+ */
+public record Handover(
+        Rules own,
+        Rules remote,
+        boolean remoteIsServer,
+        boolean remoteVerifies,
+        @Nullable VersionSigner signer) {
+
+    /** In place of an encoded signature. */
+    @SuppressWarnings("MutablePublicArray") // it is empty
+    public static final byte[] UNSIGNED = {};
+
+    /** In reconciliation, distinguishes a version without a signature from the same version with one. */
+    private static final Dot UNSIGNED_MARK = new Dot(1, Actor.ZERO);
+
+    /**
+     * The entries for one document: none, one or both of these.
+     *
+     * @param signedForm the version that a server has signed, to be sent whole; null for none
+     * @param sendsStored whether the stored document is sent as usual
+     * @param signature encoded; of the signed form if there is one, and otherwise of the stored document
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Offer(@Nullable Delta signedForm, boolean sendsStored, byte[] signature) {}
+
+    /** Whether the stored document is sent, and without a signature. */
+    public boolean isSentAsUsual(DocumentKey key) {
+        return covers(own, key) && (!remoteVerifies || covers(remote, key));
+    }
+
+    /** Loop only. For a document that is not {@linkplain #isSentAsUsual sent as usual}. */
+    public Offer offer(Published snapshot, Record record) {
+        if (covers(own, record.key())) {
+            VersionSignature signature =
+                    signer == null ? storedSignature(snapshot, record) : signer.sign(snapshot, record);
+            return new Offer(null, true, signature == null ? UNSIGNED : signature.encode());
+        }
+        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        boolean sendsStored = hasOwnChange(snapshot, record, signed);
+        return signed != null && remoteVerifies
+                ? new Offer(
+                        signed.signedForm(record),
+                        sendsStored,
+                        signed.signature().encode())
+                : new Offer(null, sendsStored, UNSIGNED);
+    }
+
+    /** Those of the documents whose stored version cannot pass this peer, without a refusal that tells of it. */
+    public List<DocumentKey> stillWithheld(Published snapshot, List<DocumentKey> documents) {
+        return documents.stream()
+                .map(snapshot::record)
+                .filter(record -> record != null && withholds(snapshot, record))
+                .map(Record::key)
+                .toList();
+    }
+
+    private boolean withholds(Published snapshot, Record record) {
+        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        boolean isSigned = signed != null && signed.isCurrent() && remoteVerifies;
+        return !covers(own, record.key()) && !isSigned && !hasOwnChange(snapshot, record, signed);
+    }
+
+    private static @Nullable VersionSignature storedSignature(Published snapshot, Record record) {
+        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        return signed != null && signed.isCurrent() ? signed.signature() : null;
+    }
+
+    /** Whether the document may have a change of this store that no server has. In doubt it has. */
+    private static boolean hasOwnChange(Published snapshot, Record record, @Nullable SignedVersion signed) {
+        VersionVector onServer = signed == null ? VersionVector.EMPTY : signed.vv(record);
+        if (onServer.equals(record.vv())) {
+            return false;
+        }
+        Actor author = author(snapshot.image(), record.key());
+        return !ChangeValue.of(snapshot.image(), record).isReceived()
+                || record.vv().get(author) != onServer.get(author);
+    }
+
+    private static Actor author(Image image, DocumentKey key) {
+        Stub.Lineage lineage = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                .lineage();
+        Metadata.Identity store = image.identity();
+        return lineage == null
+                ? Actor.derive(store.deviceKey(), store.storeId().bytes(), store.epoch())
+                : lineage.actor();
+    }
+
+    // ---- finding what was withheld or is unsigned
+
+    /**
+     * Mixes what this class depends on into a filter tag, so that a resume token becomes invalid when more can be handed over or signed.
+     *
+     * @param readTag of the remote peer's read rules for the collection
+     */
+    public long tag(String collection, long readTag) {
+        long remoteTag = remote.tag(collection);
+        boolean signs = signer != null && remoteVerifies && remoteTag != 0 && remoteTag != readTag;
+        long writeTag = signs ? remoteTag : own.tag(collection);
+        if (writeTag == 0 || readTag == Rules.TAG_NONE || isExempt(collection)) {
+            return readTag;
+        }
+        ByteWriter terms = new ByteWriter(24).fixed64(readTag).fixed64(writeTag).u8(remoteVerifies ? 1 : 0);
+        return new ByteReader(Sha256.digest().digest(terms.toByteArray())).fixed64() >>> 2 | 4;
+    }
+
+    /** Any thread. Whether this peer needs a signature to pass the stored version on, and would get the remote peer's. */
+    public boolean lacksSignature(Published snapshot, Record record) {
+        return remoteVerifies
+                && !covers(own, record.key())
+                && (remoteIsServer || !covers(remote, record.key()))
+                && storedSignature(snapshot, record) == null;
+    }
+
+    /** Any thread. The version by which the two peers compare the document. */
+    public VersionVector compared(Published snapshot, Record record) {
+        return lacksSignature(snapshot, record) ? record.vv().with(UNSIGNED_MARK) : record.vv();
+    }
+
+    private static boolean covers(Rules rules, DocumentKey key) {
+        return rules.covers(key.collection(), key.id()) || isExempt(key.collection());
+    }
+
+    private static boolean isExempt(String collection) {
+        return collection.equals(DocumentKey.SMALL_PEER_INFO);
+    }
+}

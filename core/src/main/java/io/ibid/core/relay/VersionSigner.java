@@ -1,0 +1,98 @@
+package io.ibid.core.relay;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.threshold.RelayThreshold;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs a server's versions on demand, once for all sessions. Senders follow the change index, so a version is signed in one batch with
+ * those that follow it there. Like read-ahead, the batches grow while their versions are asked for. Loop only.
+ */
+public final class VersionSigner {
+    private record Signed(
+            long commit,
+            MerkleBatch batch,
+            int leaf,
+            @Nullable Delta removals) {}
+
+    private final String databaseId;
+    private final UnaryOperator<byte[]> authority;
+
+    /** The least recently used comes first. */
+    private final LinkedHashMap<DocumentKey, Signed> cache = new LinkedHashMap<>();
+
+    private long requestsSinceBatch;
+
+    /** @param authority signs with the key of the database's certificate authority */
+    public VersionSigner(String databaseId, UnaryOperator<byte[]> authority) {
+        this.databaseId = databaseId;
+        this.authority = authority;
+    }
+
+    /** @param record of the snapshot */
+    public VersionSignature sign(Published snapshot, Record record) {
+        requestsSinceBatch++;
+        Signed signed = cache.get(record.key());
+        if (signed == null || signed.commit != record.commit()) {
+            signed = signBatch(batchFrom(snapshot, record));
+            requestsSinceBatch = 0;
+        }
+        remember(record.key(), signed);
+        return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
+    }
+
+    /** The record, and the unsigned ones among the next changes of its collection. */
+    private List<Record> batchFrom(Published snapshot, Record first) {
+        long size = RelayThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
+        List<Record> batch = new ArrayList<>(List.of(first));
+        try (ChangeScan scan =
+                snapshot.changes(new TreeSet<>(List.of(first.key().collection())), first.commit(), first.key())) {
+            for (int i = 1; i < size; i++) {
+                ChangeEntry next = scan.next();
+                if (next == null) {
+                    break;
+                }
+                Signed signed = cache.get(next.key());
+                Record record = signed != null && signed.commit == next.commit() ? null : snapshot.record(next.key());
+                if (record != null) {
+                    batch.add(record);
+                }
+            }
+        }
+        return batch;
+    }
+
+    /** Returns the first record's. */
+    private Signed signBatch(List<Record> records) {
+        List<byte[]> leaves = new ArrayList<>();
+        List<@Nullable Delta> removals = new ArrayList<>();
+        for (Record record : records) {
+            Delta form = VersionSignature.signedForm(record.document());
+            leaves.add(MerkleBatch.leaf(record.key(), form));
+            removals.add(VersionSignature.removalsOf(form));
+        }
+        MerkleBatch batch = new MerkleBatch(databaseId, leaves, authority);
+        for (int i = 1; i < records.size(); i++) {
+            remember(records.get(i).key(), new Signed(records.get(i).commit(), batch, i, removals.get(i)));
+        }
+        return new Signed(records.getFirst().commit(), batch, 0, removals.getFirst());
+    }
+
+    private void remember(DocumentKey key, Signed signed) {
+        cache.putLast(key, signed);
+        if (RelayThreshold.CACHED_SIGNED_VERSIONS.isExceededBy(cache.size())) {
+            cache.pollFirstEntry();
+        }
+    }
+}

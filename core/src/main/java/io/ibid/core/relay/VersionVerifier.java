@@ -1,0 +1,54 @@
+package io.ibid.core.relay;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Signatures;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.threshold.RelayThreshold;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Sha256;
+import java.math.BigInteger;
+import java.security.MessageDigest;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/** Verifies the signatures on versions, once for each batch. Confined to the holder of the write lock. */
+public final class VersionVerifier {
+    private final String databaseId;
+    private final Signatures signatures;
+
+    /** Hashes of authority, message and signature. The least recently used comes first. */
+    private final LinkedHashSet<BigInteger> verified = new LinkedHashSet<>();
+
+    public VersionVerifier(String databaseId, Signatures signatures) {
+        this.databaseId = databaseId;
+        this.signatures = signatures;
+    }
+
+    /** Whether one of the authorities has signed this version of this document in this database. */
+    public boolean isSigned(List<PeerKey> authorities, DocumentKey key, Delta signedForm, VersionSignature signature) {
+        MerkleBatch.Claim claim;
+        try {
+            claim = MerkleBatch.claim(databaseId, MerkleBatch.leaf(key, signedForm), signature.proof());
+        } catch (MalformedException notAProof) {
+            return false;
+        }
+        return authorities.stream().anyMatch(authority -> holds(authority, claim));
+    }
+
+    private boolean holds(PeerKey authority, MerkleBatch.Claim claim) {
+        MessageDigest digest = Sha256.digest();
+        digest.update(authority.bytes());
+        digest.update(claim.message());
+        BigInteger batch = new BigInteger(digest.digest(claim.signature()));
+        if (!verified.contains(batch) && !signatures.isSigned(authority, claim.message(), claim.signature())) {
+            return false;
+        }
+        verified.addLast(batch);
+        if (RelayThreshold.CACHED_VERIFIED_BATCHES.isExceededBy(verified.size())) {
+            verified.removeFirst();
+        }
+        return true;
+    }
+}

@@ -1,0 +1,86 @@
+package io.ibid.core.store.record;
+
+import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.DeltaCodec;
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server's signature on one version of a document, as it travels with an entry. Immutable.
+ *
+ * <p>The signed form of a version is a complete delta of its live cells. Replicas with equal version vectors have equal live cells, but
+ * each purges removals in its own time. So the signature carries what the server knew of removals, and any replica of the version can
+ * rebuild the signed form from its own cells.
+ *
+ * @param proof opaque to the store
+ * @param removals the signed form without its slots; null if it has no reap vector, epoch or hint
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record VersionSignature(byte[] proof, @Nullable Delta removals) {
+
+    /** The form in which a server signs its version of the document. */
+    public static Delta signedForm(Document document) {
+        VersionVector reap = document.reap();
+        Slots slots = document.slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            for (int j = 0; j < slot.size(); j++) {
+                reap = slot.cell(j) instanceof Cell.Tomb ? reap.with(slot.dot(j)) : reap;
+            }
+        }
+        return new Delta(
+                document.vv(), reap, document.epochs(), slots.live(), true, VersionVector.EMPTY, document.hint());
+    }
+
+    /** The part of a signed form that a signature carries. */
+    public static @Nullable Delta removalsOf(Delta signedForm) {
+        boolean hasNone = signedForm.reap().isEmpty() && signedForm.epochs().isEmpty() && signedForm.hint() == null;
+        return hasNone ? null : with(signedForm, signedForm.vv(), new Slots(0));
+    }
+
+    /** The form that the server has signed, if this signature is of the version with these events and cells. */
+    public Delta signedForm(VersionVector vv, Slots slots) {
+        return removals == null
+                ? new Delta(
+                        vv,
+                        VersionVector.EMPTY,
+                        Collections.emptySortedMap(),
+                        slots.live(),
+                        true,
+                        VersionVector.EMPTY,
+                        null)
+                : with(removals, vv, slots.live());
+    }
+
+    private static Delta with(Delta removals, VersionVector vv, Slots slots) {
+        return new Delta(vv, removals.reap(), removals.epochs(), slots, true, VersionVector.EMPTY, removals.hint());
+    }
+
+    /** Whether a signed form can be built from this signature and the version with these events. */
+    public boolean fits(VersionVector vv) {
+        return removals == null || (removals.vv().equals(vv) && removals.slots().isEmpty());
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter(proof.length + 8).blob(proof);
+        if (removals != null) {
+            DeltaCodec.write(out, removals);
+        }
+        return out.toByteArray();
+    }
+
+    /** @throws io.ibid.core.value.MalformedException unless {@link #encode} wrote the bytes */
+    public static VersionSignature decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        VersionSignature signature = new VersionSignature(in.blob(), in.remaining() == 0 ? null : DeltaCodec.read(in));
+        in.expectEnd();
+        return signature;
+    }
+}
