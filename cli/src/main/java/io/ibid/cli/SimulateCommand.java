@@ -89,6 +89,11 @@ final class SimulateCommand implements Callable<Integer> {
     private boolean isStormy;
 
     @Option(
+            names = "--shops",
+            description = "With --storm: give every storm logins, attachments and links that keep breaking.")
+    private boolean inShops;
+
+    @Option(
             names = "--cluster",
             description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
     private boolean isCluster;
@@ -131,6 +136,9 @@ final class SimulateCommand implements Callable<Integer> {
         }
         if (isStormy && broken != null) {
             throw CommandFailure.usage("--storm and --break cannot be used together: each rule has its own scenarios");
+        }
+        if (inShops && !isStormy) {
+            throw CommandFailure.usage("--shops needs --storm");
         }
         Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
         long[] range = range();
@@ -210,7 +218,8 @@ final class SimulateCommand implements Callable<Integer> {
 
     private Climate climate(int peersOfEach, Ablation ablation) {
         Climate.Thresholds standard = broken == null ? Climate.Thresholds.MIXED : Climate.Thresholds.PRODUCTION;
-        return new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
+        Climate climate = new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
+ return inShops ? climate.inShops() : climate;
     }
 
     /** What nobody ever said was not tried: the worlds prove less than they seem to. */
@@ -300,7 +309,7 @@ final class SimulateCommand implements Callable<Integer> {
                 + (broken == null ? "" : " --break " + broken)
                 + (thresholds == null
                         ? ""
-                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
+                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "") + (inShops ? " --shops" : "")
                 + option);
     }
 

@@ -13,8 +13,11 @@ import java.util.SplittableRandom;
  * @param ablation rules to leave out
  * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
  * @param thresholds which worlds get tiny thresholds
+ * @param shopPercent of the storms have logins and attachments
  */
-public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
+public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
+
+ private static final int SHOP_PERCENT = 0;
     /** The values that thresholds have. Worlds with tiny ones also restore folders from backups. */
     public enum Thresholds {
         /** The values of production in every world. */
@@ -23,6 +26,11 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
         TINY,
         /** Tiny values for odd seeds. */
         MIXED
+    }
+
+    /** With the usual share of shops. */
+    public Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
+        this(peers, ablation, isStormy, thresholds, SHOP_PERCENT);
     }
 
     /** With the thresholds of production. */
@@ -38,16 +46,36 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
 
     /** The same with tiny thresholds in every world. */
     public Climate tiny() {
-        return new Climate(peers, ablation, isStormy, Thresholds.TINY);
+        return new Climate(peers, ablation, isStormy, Thresholds.TINY, shopPercent);
+    }
+
+    /** The same with a shop's storm in every world. */
+    public Climate inShops() {
+        return new Climate(peers, ablation, true, thresholds, 100);
     }
 
     WorldPlan plan(long seed) {
-        WorldPlan plan = isStormy ? WorldPlan.ofStorm(seed, peers, ablation) : WorldPlan.of(seed, peers, ablation);
+        WorldPlan plan = untuned(seed);
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))
-                        .with(tuning(seed))
+                        .with(plan.endsWithBacklog() ? keepingInterruptedTransfers(tuning(seed)) : tuning(seed))
                 : plan;
+    }
+
+    private WorldPlan untuned(long seed) {
+        if (!isStormy) {
+            return WorldPlan.of(seed, peers, ablation);
+        }
+        return new SplittableRandom(seed * 61 + 5).nextInt(100) < shopPercent
+                ? WorldPlan.ofShop(seed, peers)
+                : WorldPlan.ofStorm(seed, peers, ablation);
+    }
+
+    /** No progress is promised if a receiver drops what it has staged before the next session begins. */
+    private static Tuning keepingInterruptedTransfers(Tuning tuning) {
+        SyncThreshold kept = SyncThreshold.INTERRUPTED_BACKFILL_MS;
+        return tuning.with(kept, kept.range().production());
     }
 
     /** Anti-entropy runs every few seconds in a fifth of the worlds. */

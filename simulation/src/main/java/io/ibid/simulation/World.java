@@ -3,7 +3,10 @@ package io.ibid.simulation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -27,12 +30,17 @@ import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.oracle.ObserverOracle;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.Shares;
+import io.ibid.simulation.oracle.ShopOracle;
 import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.User;
 import io.ibid.simulation.population.Wish;
 import io.ibid.simulation.scenario.Scenario;
 import io.ibid.simulation.scenario.Stage;
 import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.workload.Backlog;
 import io.ibid.simulation.workload.IndexChanges;
+import io.ibid.simulation.workload.ShopDay;
 import io.ibid.simulation.workload.SubscriptionChanges;
 import io.ibid.simulation.workload.Traffic;
 import io.ibid.simulation.workload.Workload;
@@ -56,7 +64,9 @@ import org.jspecify.annotations.Nullable;
 public final class World implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
-    private static final long QUIET_US = 5_000_000;
+    private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
+ private static final long INSPECTION_US = 500_000;
+ private static final long QUIET_US = 5_000_000;
 
     private final WorldPlan plan;
     private final VirtualTime time = new VirtualTime();
@@ -72,12 +82,15 @@ public final class World implements Cluster {
     private final ClusterOracle judgement;
     private final Faults faults;
     private final SubscriptionChanges turnover;
-    private final List<SimulatedPeer> peers = new ArrayList<>();
+    private final @Nullable Shop shop;
+ private final List<SimulatedPeer> peers = new ArrayList<>();
     private final List<ObserverOracle> watching = new ArrayList<>();
     private boolean busy = true;
     private long commits;
     private long lastCommitUs;
     private long steps;
+
+ private record Shop(ShopDay day, ShopOracle oracle) {}
 
     /**
      * How a run went.
@@ -166,18 +179,36 @@ public final class World implements Cluster {
         this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
         this.faults = new Faults(this, plan.traffic(), random.split());
         this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), claims, random.split());
+        this.shop = plan.isShop() ? openShop() : null;
         if (plan.isStormy()) {
-            listen(new Storm(this, machine, faults, turnover, random.split())::heard);
+            Storm storm = new Storm(this, machine, faults, turnover, shop == null ? null : shop.day, random.split());
+            listen(storm::connected, storm::heard);
         } else if (!plan.isCrowd()) {
-            listen((connection, message) -> {});
+            listen(connection -> {}, (connection, message) -> {});
         }
     }
 
-    private void listen(BiConsumer<Connection, Message> heard) {
+    private Shop openShop() {
+        ShopOracle shopOracle = new ShopOracle(oracle, peers, time);
+        ShopDay day = new ShopDay(this, plan.traffic(), workload, claims, shopOracle, random.split());
+        day.open();
+        inspectRegularly(shopOracle);
+        return new Shop(day, shopOracle);
+    }
+
+    private void inspectRegularly(ShopOracle shopOracle) {
+        time.after(busy ? INSPECTION_US : QUIET_US, () -> {
+            shopOracle.inspect();
+            inspectRegularly(shopOracle);
+        });
+    }
+
+    private void listen(Consumer<Connection> connected, BiConsumer<Connection, Message> heard) {
         // Whoever speaks in the place of an absent peer is a liar, and need not be readable.
-        network.listen(connection -> isAbsent(peer(connection.from()))
-                ? frame -> {}
-                : seen.reader(message -> heard.accept(connection, message)));
+        network.listen(connection -> {
+            connected.accept(connection);
+            return isAbsent(peer(connection.from())) ? frame -> {} : seen.reader(message -> heard.accept(connection, message));
+        });
     }
 
     /**
@@ -229,13 +260,15 @@ public final class World implements Cluster {
                 schedule.play(new Stage(this, plan.ablation(), oracle, random.split()));
             }
             calm();
-            runUntilQuiet();
+ if (shop != null) { shop.day.renewAll(); shop.day.awaitDelivery(); }
+ runUntilQuiet();
             secrets.check();
             if (schedule == null) {
                 seen.requireNobodyAccused();
             }
             judgement.settled(plan.traffic().collections());
             watching.forEach(ObserverOracle::settled);
+ if (shop != null) { closeShop(shop); }
         } catch (Violation found) {
             violation = found;
         } catch (RuntimeException | AssertionError broken) { // the database itself has noticed that something cannot be
@@ -256,6 +289,15 @@ public final class World implements Cluster {
                 trace.last(),
                 violation == null ? List.of() : syncState(),
                 violation);
+    }
+
+    private void closeShop(Shop open) {
+        open.day.deliverLeftovers();
+        open.oracle.requireAllDelivered();
+        if (plan.endsWithBacklog()) {
+            new Backlog(this, random.split()).deliver();
+        }
+        seen.requireNobodyAccused();
     }
 
     /** Anti-entropy may repair an unselected copy at any time, so the world does not end while that is passed on. The wait is bounded. */
@@ -292,7 +334,8 @@ public final class World implements Cluster {
         repeat(traffic.indexingsPerSecond(), this::changeIndex);
         repeat(traffic.wishesPerSecond(), turnover::changeWish);
         repeat(traffic.scopesPerSecond(), turnover::changeScope);
-        if (plan.restoresFolders()) {
+        if (shop != null) { ShopDay day = shop.day; repeat(SHOP_ACTIONS_PER_PEER_AND_SECOND * plan.peers(), () -> day.act(any())); }
+ if (plan.restoresFolders()) {
             Restores restores = new Restores(this, random.split());
             repeat(RESTORES_PER_PEER_AND_SECOND * plan.peers(), () -> restores.backUpOrRestore(any()));
         }
@@ -351,6 +394,7 @@ public final class World implements Cluster {
         SimulatedPeer.Process process = peer.start(neighbours, queries, claims.scopes(number));
         process.database().listen(commit -> published(peer, commit));
         indexes.begin(process.database().indexing());
+ if (shop != null) { shop.day.started(peer, process.database()); }
         if (random.nextInt(100) < plan.traffic().watchPercent()) {
             List<String> collections = plan.traffic().collections();
             watching.add(new ObserverOracle(
@@ -379,6 +423,7 @@ public final class World implements Cluster {
     @Override
     public void restored(SimulatedPeer peer) {
         oracle.forgetStoresOf(peer.number());
+ if (shop != null) { shop.oracle.restored(peer.number()); }
     }
 
     private void published(SimulatedPeer peer, Commit commit) {
@@ -397,6 +442,7 @@ public final class World implements Cluster {
             }
         }
         oracle.published(peer.number(), commit);
+ if (shop != null) { shop.oracle.published(peer.number(), commit); }
         if (!plan.isCrowd()) {
             secrets.published(peer.number(), commit);
         }
@@ -453,23 +499,42 @@ public final class World implements Cluster {
 
     @Override
     public void write(SimulatedPeer peer) {
-        SimulatedPeer.Process process = peer.process();
-        if (process != null && workload.mayWrite(peer.number())) {
-            WriteSettings settings = process.database().settings().writing();
-            process.database()
-                    .writer()
-                    .submitShared(head -> workload.decide(peer.number(), head, settings), decided -> {
-                        if (decided instanceof Decided.Failed failed) {
-                            trace.add(
-                                    peer.address(),
-                                    "failed",
-                                    String.valueOf(failed.cause().getMessage()));
-                            if (failed.cause() instanceof Violation found) {
-                                throw found;
-                            }
-                        }
-                    });
+        if (workload.mayWrite(peer.number()) && (shop == null || !shop.day.isLoggedOut(peer))) {
+            Rights rights = claims.user(peer.number()).rights();
+            write(peer, transaction -> workload.write(peer.number(), rights, transaction), () -> {});
         }
+    }
+
+    @Override
+    public void write(SimulatedPeer peer, Consumer<Transaction> writes, Runnable done) {
+        SimulatedPeer.Process process = peer.process();
+        if (process == null) {
+            return;
+        }
+        WriteSettings settings = process.database().settings().writing();
+        User user = claims.user(peer.number());
+        process.database().writer().submitShared(head -> decide(peer.number(), user, head, head.transaction(settings), writes), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                trace.add(peer.address(), "failed", String.valueOf(cause.getMessage()));
+                if (cause instanceof Violation found) {
+                    throw found;
+                }
+            }
+            done.run();
+        });
+    }
+
+    private Change decide(int peer, User user, Head head, Transaction transaction, Consumer<Transaction> writes) {
+        writes.accept(transaction);
+        Change change = transaction.seal();
+        if (change instanceof Change.Local local) {
+            if (shop == null) {
+                oracle.decided(peer, head, local);
+            } else {
+                shop.oracle.decided(peer, user, head, local);
+            }
+        }
+        return change;
     }
 
     private void changeIndex() {
@@ -484,7 +549,7 @@ public final class World implements Cluster {
         busy = false;
         trace.add("world", "calm", "");
         network.healAll();
-        turnover.openScopes();
+        turnover.openScopes(shop != null);
         for (SimulatedPeer peer : peers) {
             if (peer.disk().isRefusing()) {
                 peer.die(false);

@@ -2,6 +2,7 @@ package io.ibid.simulation.fault;
 
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -12,7 +13,9 @@ public final class Restores {
 
     private final Cluster cluster;
     private final SplittableRandom random;
-    private final TreeMap<Integer, PowerCutStorage> backupByPeer = new TreeMap<>();
+    private final TreeMap<Integer, Backup> backupByPeer = new TreeMap<>();
+
+ private record Backup(PowerCutStorage disk, SimulatedBlobs files) {}
 
     public Restores(Cluster cluster, SplittableRandom random) {
         this.cluster = cluster;
@@ -24,15 +27,15 @@ public final class Restores {
         if (peer.process() == null) {
             return;
         }
-        PowerCutStorage backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
+        Backup backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
         if (backup == null) {
             cluster.trace(peer.address(), "backup", "");
-            backupByPeer.put(peer.number(), peer.disk().copy(random.nextLong()));
+            backupByPeer.put(peer.number(), new Backup(peer.disk().copy(random.nextLong()), peer.blobs().copy()));
             return;
         }
         cluster.trace(peer.address(), "restore", "");
         peer.die(false);
-        peer.restore(backup.copy(random.nextLong()), true);
+        peer.restore(backup.disk.copy(random.nextLong()), backup.files.copy());
         cluster.restored(peer);
         cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
             if (peer.process() == null) {

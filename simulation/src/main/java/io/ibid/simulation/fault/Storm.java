@@ -5,11 +5,14 @@ import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
+import io.ibid.simulation.workload.ShopDay;
 import io.ibid.simulation.workload.SubscriptionChanges;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Faults that wait for the worst moment.
@@ -20,11 +23,14 @@ import java.util.TreeMap;
  * one blow often mends what another has done (Groce et al., "Swarm Testing", 2012). One thread.
  */
 public final class Storm {
-    private final Cluster cluster;
+    private static final long SHOP_LINK_US_MAX = 10_000_000;
+
+ private final Cluster cluster;
     private final Machine machine;
     private final Faults faults;
     private final SubscriptionChanges turnover;
-    private final SplittableRandom random;
+    private final @Nullable ShopDay shop;
+ private final SplittableRandom random;
     private final List<Blow> blows;
     private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
 
@@ -37,20 +43,29 @@ public final class Storm {
         DEATH,
         WRITE,
         WISH,
-        SCOPE
-    }
+        SCOPE,
+ SHOP }
 
     public Storm(
-            Cluster cluster, Machine machine, Faults faults, SubscriptionChanges turnover, SplittableRandom random) {
+            Cluster cluster, Machine machine, Faults faults, SubscriptionChanges turnover, @Nullable ShopDay shop, SplittableRandom random) {
+ this.shop = shop;
         this.cluster = cluster;
         this.machine = machine;
         this.faults = faults;
         this.turnover = turnover;
         this.random = random;
-        this.blows = Arrays.stream(Blow.values())
+        this.blows = Arrays.stream(Blow.values()).filter(blow -> blow != Blow.SHOP || shop != null)
                 .filter(blow -> blow == Blow.RESET || random.nextInt(blow == Blow.SCOPE ? 4 : 2) == 0)
                 .toList();
         this.blowsLeft = random.nextInt(20, 200);
+    }
+
+    /** In a shop, no connection lasts longer than a few seconds. */
+    public void connected(Connection connection) {
+        if (shop != null) {
+            Runnable end = random.nextInt(8) == 0 ? connection::forget : connection::reset;
+            cluster.step(random.nextLong(SHOP_LINK_US_MAX), end);
+        }
     }
 
     /** Never strikes at once: the sender is in the middle of its turn. */
@@ -87,6 +102,7 @@ public final class Storm {
             case WRITE -> cluster.write(peer);
             case WISH -> turnover.changeWish(peer);
             case SCOPE -> turnover.changeScope(peer);
+ case SHOP -> Objects.requireNonNull(shop).act(peer);
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.ibid.simulation.machine;
 
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /** The peers of a running simulation, as workloads, faults and scenarios drive them. The oracles are told of every call. One thread. */
 public interface Cluster {
@@ -30,6 +32,9 @@ public interface Cluster {
 
     /** Submits one random transaction to the peer, if it runs. */
     void write(SimulatedPeer peer);
+
+    /** Submits this transaction to the peer, if it runs, and calls back when it has committed or failed. */
+    void write(SimulatedPeer peer, Consumer<Transaction> writes, Runnable done);
 
     /** Changes the peer's sync scopes. */
     void restrict(SimulatedPeer peer, SyncScopes scopes);

@@ -1,5 +1,6 @@
 package io.ibid.simulation.machine;
 
+import io.ibid.core.crdt.Reading;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -25,6 +26,13 @@ public final class SimulatedBlobs implements Blobs {
 
     public SortedSet<String> names() {
         return new TreeSet<>(finished.keySet());
+    }
+
+    /** A backup, which holds the finished files. */
+    public SimulatedBlobs copy() {
+        SimulatedBlobs copy = new SimulatedBlobs();
+        copy.finished.putAll(finished);
+        return copy;
     }
 
     void died(boolean isPowerCut) {

@@ -13,6 +13,8 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.relay.VersionSigner;
@@ -45,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedPeer {
     public static final String DATABASE = "simulated";
     public static final String ADDRESS = "peer-";
-    private static final long WALL_START_MS = 1_750_000_000_000L;
+    public static final long WALL_START_MS = 1_750_000_000_000L;
 
     /** So small that caches evict, and that staging and transactions spill. */
     private static final long HEAP_BYTES = 1 << 20;
@@ -66,7 +68,7 @@ public final class SimulatedPeer {
     private Permissions withoutLogin = Permissions.ALL;
     private @Nullable Grant grant;
     private PowerCutStorage disk;
-    private final SimulatedBlobs blobs = new SimulatedBlobs();
+    private SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
     /** From the next start on. */
     public long stagingBytesMax = 8L << 30;
@@ -82,6 +84,9 @@ public final class SimulatedPeer {
 
     /** Whether it is a regional server from its next start on. Its upstream are the peers that it dials. */
     public boolean isRegional;
+
+    /** Whether it has sessions only while both ends have a login. */
+    public boolean requiresLogins;
 
     /** From the next start on. */
     public Release release = Release.CURRENT;
@@ -184,6 +189,12 @@ public final class SimulatedPeer {
         place += isNoticed ? 1 : 0;
     }
 
+    /** Likewise, with the attachment files of the backup. */
+    public void restore(PowerCutStorage backup, SimulatedBlobs files) {
+        restore(backup, true);
+        blobs = files;
+    }
+
     /** What remote peers without a login may read and write here, from their next session on. */
     public void guard(Permissions permissions) {
         withoutLogin = permissions;
@@ -194,6 +205,13 @@ public final class SimulatedPeer {
         grant = next;
         if (process != null) {
             process.applyLogin();
+        }
+    }
+
+    public void logOut() {
+        grant = null;
+        if (process != null) {
+            process.database.setLogin(Login.NONE);
         }
     }
 
@@ -311,6 +329,9 @@ public final class SimulatedPeer {
 
         @Override
         public Grant authenticate(boolean claimsServer, byte[] credential) {
+            if (requiresLogins && (credential.length == 0 || grant == null)) {
+                throw new IbidException(ErrorCode.PERMISSION_DENIED, "both peers need a login");
+            }
             if (credential.length == 0) {
                 return weakened(Grant.unrestricted(claimsServer && believesServers), withoutLogin);
             }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ public final class SimulatedNetwork {
     private final CRC32C checksum = new CRC32C();
     private Tap tap = (from, to, frame) -> {};
     private Function<Connection, Consumer<byte[]>> listeners = connection -> frame -> {};
+
+    private ObjIntConsumer<Connection> arrivals = (end, bytes) -> {};
 
     /** Sees every frame that is sent. */
     public interface Tap {
@@ -122,6 +125,11 @@ public final class SimulatedNetwork {
     /** Each end of a new connection gets a listener of its own for what it sends. */
     public void listen(Function<Connection, Consumer<byte[]>> ofEach) {
         listeners = ofEach;
+    }
+
+    /** Reports the receiving end and the size of each frame, once it has been handled. */
+    public void onArrival(ObjIntConsumer<Connection> listener) {
+        arrivals = listener;
     }
 
     public long frames() {
@@ -334,6 +342,7 @@ public final class SimulatedNetwork {
                 from.queued -= frame.length;
                 if (handler != null && process.isUp() && !closing) {
                     handler.received(frame);
+ arrivals.accept(this, FRAME_HEADER_BYTES + frame.length);
                 }
                 if (from.open && from.queued == 0 && from.handler != null && from.process.isUp() && !from.closing) {
                     from.handler.drained();

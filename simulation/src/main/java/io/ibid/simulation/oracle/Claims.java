@@ -8,16 +8,20 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.User;
 import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,9 @@ public final class Claims {
     private final List<TreeSet<Wish>> always = new ArrayList<>();
     private final List<TreeSet<Wish>> wished = new ArrayList<>();
     private final List<SyncScopes> scopes = new ArrayList<>();
+    /** By peer: its users so far, the present one last. */
+    private final Map<Integer, List<User>> users = new TreeMap<>();
+
     private boolean hasGoneBack;
     private final TreeSet<DocumentKey> untraced = new TreeSet<>();
     private final TreeSet<DocumentKey> deleted = new TreeSet<>();
@@ -118,6 +125,42 @@ public final class Claims {
         });
     }
 
+    void loggedIn(int peer, User user) {
+        List<User> before = users.computeIfAbsent(peer, first -> new ArrayList<>());
+        before.remove(user);
+        before.add(user);
+    }
+
+    /** The peer's present user, or the last one after a logout. */
+    public User user(int peer) {
+        return users.containsKey(peer) ? users.get(peer).getLast() : User.NOBODY;
+    }
+
+    /** Whether the present logins let the sender hand the document over, and the receiver read it. */
+    boolean mayPass(int sender, int receiver, DocumentKey key) {
+        return user(sender).rights().mayWrite(key) && user(receiver).rights().mayRead(key);
+    }
+
+    private boolean hasEverLacked(int peer, Predicate<Rights> right) {
+        return users.containsKey(peer) && !users.get(peer).stream().map(User::rights).allMatch(right);
+    }
+
+    /** Whether a login has ever kept some peer from writing the document. */
+    boolean wasRestricted(DocumentKey key) {
+        return !users.isEmpty() && users.keySet().stream().anyMatch(peer -> hasEverLacked(peer, rights -> rights.mayWrite(key)));
+    }
+
+    /** Whether the peer's database may remove the document from view by itself, for another user or for narrower rights. */
+    boolean mayHide(int peer, DocumentKey key) {
+        return hasEverLacked(peer, rights -> rights.mayRead(key))
+                || (users.containsKey(peer) && users.get(peer).stream().map(User::name).distinct().count() > 1);
+    }
+
+    boolean wasScoped(int peer, String collection) {
+        BitSet restricting = scoped.get(collection);
+        return restricting != null && restricting.get(peer);
+    }
+
     /** Some peer has lost a version, by an eviction or a restore. */
     void wentBack() {
         hasGoneBack = true;
@@ -175,7 +218,7 @@ public final class Claims {
                 .allMatch(wishes ->
                         wishes.equals(always.getFirst()) && wishes.stream().allMatch(Wish::isWhole));
         return isTimeKept
-                && !hasGoneBack
+                && !hasGoneBack && users.isEmpty()
                 && locked.isEmpty()
                 && outlived.isEmpty()
                 && scoped.isEmpty()
@@ -231,8 +274,7 @@ public final class Claims {
      */
     boolean isPromised(
             int sender, int receiver, SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
-        BitSet restricting = scoped.get(key.collection());
-        if ((restricting != null && restricting.get(sender)) || locked.contains(key) || outlived.contains(key)) {
+        if (wasScoped(sender, key.collection()) || hasEverLacked(sender, rights -> rights.mayWrite(key)) || hasEverLacked(receiver, rights -> rights.mayRead(key)) || locked.contains(key) || outlived.contains(key)) {
             return false;
         }
         return isIn(wishes, key)
@@ -249,7 +291,7 @@ public final class Claims {
 
     /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
     boolean isUnhindered(DocumentKey key) {
-        return !scoped.containsKey(key.collection()) && !locked.contains(key) && !outlived.contains(key);
+        return !scoped.containsKey(key.collection()) && !locked.contains(key) && !outlived.contains(key) && !wasRestricted(key);
     }
 
     private boolean isOvertaken(DocumentKey key) {

@@ -32,7 +32,7 @@ public final class ClusterOracle {
             Machine machine,
             SortedSet<Integer> absent,
             boolean isScripted,
-            boolean changesSubscriptions) {}
+            boolean changesSubscriptions, boolean hasLogins) {}
 
     private final Conditions conditions;
     private final Oracle oracle;
@@ -121,7 +121,7 @@ public final class ClusterOracle {
             try (Published state = process.database().published()) {
                 tokensHold(peer, state);
                 IndexOracle.checkComplete(peer, state, collections);
-                if (!conditions.population().servers().get(peer.number())) {
+                if (!conditions.population().servers().get(peer.number()) && !conditions.hasLogins()) {
                     oracle.evictionsLostNothing(peer.number(), state, dialsServer(peer.number()));
                 }
                 if (conditions.isScripted() && conditions.population().servers().contains(true)) {
@@ -179,15 +179,14 @@ public final class ClusterOracle {
         return process;
     }
 
-    /** Whether the process lists a document that the receiver refuses. Only a document that the world has locked may be listed. */
+    /** Whether the process lists a document that the receiver refuses. Only a document that some peer may not write may be listed. */
     private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
         boolean isRefusing = false;
         for (SystemCollection collection : process.database().sync().systemCollections()) {
             if (collection.name().equals("sync_degradations")) {
                 for (Value.Struct row : collection.rows()) {
                     if (!(row.get("collection") instanceof Value.Text(String name))
-                            || !oracle.claims()
-                                    .isLocked(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
+                            || !mayBeRefused(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
                         throw new Violation("I4", "a document does not sync for no reason: " + row);
                     }
                     isRefusing |= row.get("receiverPeerKey")
@@ -196,6 +195,10 @@ public final class ClusterOracle {
             }
         }
         return isRefusing;
+    }
+
+    private boolean mayBeRefused(DocumentKey key) {
+        return oracle.claims().isLocked(key) || oracle.claims().wasRestricted(key);
     }
 
     private void neighbours(SimulatedPeer supplier, SimulatedPeer receiver) {

@@ -67,6 +67,8 @@ public final class Oracle {
     /** Transactions that their author lost with a restore. Other peers may still have them. */
     private final BitSet rolledBack = new BitSet();
 
+ private final BitSet lost = new BitSet();
+
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     public Oracle(Claims claims, int watchedOneIn) {
         this.claims = claims;
@@ -118,6 +120,11 @@ public final class Oracle {
 
     /** A local transaction is decided: notes what it depends on before anybody can see it. */
     public void decided(int peer, Head head, Change.Local change) {
+        record(peer, head, change);
+    }
+
+    /** Returns null if the change has no event of its own. */
+    @Nullable Written record(int peer, Head head, Change.Local change) {
         TreeMap<DocumentKey, Dot> dots = new TreeMap<>();
         TreeMap<DocumentKey, VersionVector> known = new TreeMap<>();
         TreeSet<DocumentKey> deleted = new TreeSet<>();
@@ -151,9 +158,7 @@ public final class Oracle {
                 }
             }
         }
-        if (dots.isEmpty()) {
-            return;
-        }
+        if (dots.isEmpty()) { return null; }
         dots.forEach((key, dot) -> {
             shares.count("I7", true);
             List<Written> others = byDocument.computeIfAbsent(key, k -> new ArrayList<>());
@@ -178,6 +183,26 @@ public final class Oracle {
         written.add(transaction);
         dots.keySet()
                 .forEach(key -> byDocument.getOrDefault(key, new ArrayList<>()).add(transaction));
+        return transaction;
+    }
+
+    /** Whether its author has shown the transaction, and has not lost it with a restore. */
+    boolean isAcknowledged(Written transaction) {
+        return shown(transaction.origin()).seen.get(transaction.id()) && !rolledBack.get(transaction.id());
+    }
+
+    /** Whether a crash has taken the transaction back before anybody saw it. */
+    boolean isLost(Written transaction) {
+        return lost.get(transaction.id());
+    }
+
+    VersionVector everShown(int peer, DocumentKey key) {
+        return evictedWrites.everShown(peer, key);
+    }
+
+    /** All that were ever written. */
+    Set<DocumentKey> documents() {
+        return truth.keySet();
     }
 
     /**
@@ -226,7 +251,7 @@ public final class Oracle {
             }
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
-            if (touch.evicted() || shown.evicted.containsKey(touch.key())) {
+            if (touch.evicted() || shown.evicted.containsKey(touch.key()) || claims.mayHide(peer, touch.key())) {
                 loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
             }
             shown.note(touch.key(), commit.id(), Shown.Version.of(record));
@@ -340,6 +365,11 @@ public final class Oracle {
     /** A process has opened the database again: nothing that was shown, sent or acknowledged may be gone. */
     public void reopened(int peer, Published state) {
         Shown shown = shown(peer);
+        for (DocumentKey key : shown.history.keySet()) {
+            if (claims.mayHide(peer, key)) {
+                shown.evicted.merge(key, shown.latest(key), VersionVector::join);
+            }
+        }
         requireKept(
                 "I8",
                 peer,
@@ -413,7 +443,8 @@ public final class Oracle {
                                 + transaction.origin() + " has lost");
             }
         });
-        byDocument.values().forEach(transactions -> transactions.remove(transaction));
+        lost.set(transaction.id());
+ byDocument.values().forEach(transactions -> transactions.remove(transaction));
         transactionByTick.remove(transaction.origin() + " " + transaction.time());
     }
 
@@ -505,7 +536,7 @@ public final class Oracle {
 
     private boolean isChecked(int supplier, int receiver, Record has, @Nullable Record gets) {
         boolean mayBePurged = has.isTombstone() && claims.isOutlived(has.key()) && gets == null;
-        return Claims.isWanted(claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
+        return claims.user(receiver).rights().mayRead(has.key()) && Claims.isWanted(claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
                 && shares.count("I4", !mayBePurged && isOwed(supplier, receiver, has, gets));
     }
 
@@ -532,8 +563,8 @@ public final class Oracle {
 
     /** By kind the receiver's own version decides: what no longer matches there is left as it is. */
     private boolean isOwed(int supplier, int receiver, Record has, @Nullable Record gets) {
-        return claims.isOwed(supplier, receiver, has.key())
-                || claims.isOwedWhileSelected(supplier, receiver, gets == null ? has : gets);
+        return claims.mayPass(supplier, receiver, has.key()) && (claims.isOwed(supplier, receiver, has.key())
+                || claims.isOwedWhileSelected(supplier, receiver, gets == null ? has : gets));
     }
 
     private static String liveState(Document document) {

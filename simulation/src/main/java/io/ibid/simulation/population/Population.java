@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * The peers of a world: who is linked with whom, and who wants what from the beginning. Immutable.
@@ -81,6 +82,27 @@ public record Population(
             }
         }
         return new Population(shape, parents, dials, servers, wishes, spread == Spread.SHRINKING);
+    }
+
+    /**
+     * One server, peer 0, and devices that all dial it. In two thirds of the draws, some devices are also linked with each other.
+     *
+     * @param common further subscriptions of all peers
+     */
+    public static Population ofShop(SplittableRandom random, int count, List<String> collections, List<Wish> common) {
+        boolean isStar = random.nextInt(3) == 0;
+        Spread spread = isStar ? Spread.SHRINKING : random.nextBoolean() ? Spread.EQUAL : Spread.COMMON;
+        Population star = of(random, count, Topology.STAR, spread, collections, Rights.TENANTS);
+        collections.forEach(collection -> star.wishes.getFirst().add(Wish.whole(collection)));
+        star.wishes.forEach(wishes -> wishes.addAll(common));
+        List<List<Integer>> dials = IntStream.range(0, count)
+                .mapToObj(peer -> IntStream.range(0, peer)
+                        .filter(other -> other == 0 || (!isStar && random.nextInt(3) > 0))
+                        .boxed()
+                        .toList())
+                .toList();
+        List<Boolean> servers = IntStream.range(0, count).mapToObj(peer -> peer == 0).toList();
+        return new Population(isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.wishes, isStar);
     }
 
     /** Everybody has it in one form or another; here it is one. Empty now and then. */

@@ -190,9 +190,7 @@ public final class Scenarios {
                 Traffic.draw(random, population.size()),
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
-                schedule,
-                false,
-                null);
+                schedule, WorldPlan.Kind.PLAIN, null);
     }
 
     /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */

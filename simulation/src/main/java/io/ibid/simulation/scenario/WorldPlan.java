@@ -8,6 +8,8 @@ import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.workload.Backlog;
 import io.ibid.simulation.workload.Traffic;
 import java.util.Collections;
 import java.util.List;
@@ -35,8 +37,18 @@ public record WorldPlan(
         long stepsMax,
         SortedSet<Integer> absent,
         @Nullable Scenario schedule,
-        boolean isStormy,
+        Kind kind,
         @Nullable Tuning tuning) {
+
+    /** How faults strike. */
+    public enum Kind {
+        /** At random moments, or as a scenario says. */
+        PLAIN,
+        /** While messages are in flight. */
+        STORM,
+        /** A storm with logins and attachments, on slow links that keep breaking. */
+        SHOP
+    }
 
     private static final int CROWD = 100;
 
@@ -58,24 +70,22 @@ public record WorldPlan(
                 traffic,
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
-                null,
-                false,
-                null);
+                null, Kind.PLAIN, null);
     }
 
     /** The same world on other machines. */
     public WorldPlan with(Machine other) {
-        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, isStormy, tuning);
+        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, kind, tuning);
     }
 
     /** The same world under other thresholds. */
     public WorldPlan with(Tuning other) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, isStormy, other);
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, kind, other);
     }
 
     /** The same world, in a {@code Storm}. */
     WorldPlan stormy() {
-        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, true, tuning);
+        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, Kind.STORM, tuning);
     }
 
     /** The same world, in which a peer never comes. */
@@ -85,7 +95,7 @@ public record WorldPlan(
 
     /** The same world, with less in it. */
     public WorldPlan only(long steps, SortedSet<Integer> without) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, isStormy, tuning);
+        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, kind, tuning);
     }
 
     /**
@@ -116,6 +126,30 @@ public record WorldPlan(
         return new WorldPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
     }
 
+    /** A server and a few devices with changing users. Half of these worlds end with a {@link Backlog}. */
+    public static WorldPlan ofShop(long seed, int peers) {
+        SplittableRandom random = new SplittableRandom(seed * 31 + 19);
+        int drawn = random.nextInt(2, 5);
+        Traffic traffic = Traffic.ofShop(random);
+        List<Wish> common = random.nextBoolean() ? List.of(Backlog.SUBSCRIPTION) : List.of();
+        Population population = Population.ofShop(random, peers > 0 ? peers : drawn, traffic.collections(), common);
+        Machine machine = Machine.cramped(random).slow(random.nextLong(5_000, 50_000));
+        return new WorldPlan(
+                seed, Ablation.NONE, population, machine, traffic, Long.MAX_VALUE, Collections.emptySortedSet(), null, Kind.SHOP, null);
+    }
+
+    public boolean isStormy() {
+        return kind != Kind.PLAIN;
+    }
+
+    public boolean isShop() {
+        return kind == Kind.SHOP;
+    }
+
+    public boolean endsWithBacklog() {
+        return population.wishes().getFirst().contains(Backlog.SUBSCRIPTION);
+    }
+
     /** So many peers that not everything can be looked at. */
     public boolean isCrowd() {
         return peers() > CROWD;
@@ -132,7 +166,7 @@ public record WorldPlan(
             return Release.CURRENT;
         }
         return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {
-            case 0 -> Release.V0_1_0;
+            case 0 -> isShop() ? Release.V0_2_0 : Release.V0_1_0; // which has no logins
             case 1 -> Release.V0_2_0;
             default -> Release.CURRENT;
         };
@@ -155,8 +189,8 @@ public record WorldPlan(
     }
 
     public ClusterOracle.Conditions conditions() {
-        boolean changesSubscriptions = isStormy || traffic.wishesPerSecond() > Traffic.NEVER;
-        return new ClusterOracle.Conditions(population, machine, absent, schedule != null, changesSubscriptions);
+        boolean changesSubscriptions = isStormy() || traffic.wishesPerSecond() > Traffic.NEVER;
+        return new ClusterOracle.Conditions(population, machine, absent, schedule != null, changesSubscriptions, isShop());
     }
 
     public int peers() {

@@ -90,9 +90,9 @@ public final class SubscriptionChanges {
         cluster.restrict(peer, new SyncScopes(changed));
     }
 
-    /** In most worlds all is open again in the end. */
-    public void openScopes() {
-        if (random.nextInt(5) > 0) {
+    /** In most worlds, and in every shop, all is open again in the end. */
+    public void openScopes(boolean isShop) {
+        if (isShop || random.nextInt(5) > 0) {
             cluster.peers().forEach(peer -> cluster.restrict(peer, new SyncScopes(new TreeMap<>())));
         }
     }

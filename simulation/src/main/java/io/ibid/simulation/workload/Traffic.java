@@ -1,5 +1,6 @@
 package io.ibid.simulation.workload;
 
+import io.ibid.simulation.population.Rights;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -88,6 +89,25 @@ public record Traffic(
                 random.nextBoolean() ? 10 : 0,
                 0,
                 random.nextInt(3) == 0 ? 20_000 : TEXT_CHARACTERS_MAX);
+    }
+
+    /** A shop's day: few documents, so that users meet on them. */
+    public static Traffic ofShop(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b").subList(0, random.nextInt(1, 3)),
+                Rights.TENANTS,
+                random.nextInt(2, 10),
+                random.nextLong(6_000, 20_000),
+                random.nextDouble(2, 8),
+                random.nextDouble(0.05, 1),
+                NEVER,
+                random.nextInt(3) == 0 ? random.nextDouble(0.2, 2) : NEVER,
+                NEVER,
+                random.nextInt(0, 100),
+                random.nextBoolean() ? random.nextInt(1, 20) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                TEXT_CHARACTERS_MAX);
     }
 
     /** How long it may take afterwards until all is quiet and equal. */

@@ -15,11 +15,13 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.oracle.LeakOracle;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.Rights;
 import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * Random transactions over a few documents of a few collections, so that peers meet on the same fields again and again: with values of
@@ -29,7 +31,8 @@ public final class Workload {
     private static final List<Path> FIELDS = List.of(Path.of("x"), Path.of("y"), Path.of("m", "z"));
     private static final Path COUNTER = Path.of("n");
     private static final Path PN_COUNTER = Path.of("p");
-    private static final Path MAP = Path.of("m");
+    private static final Path PHOTO = Path.of("photo");
+ private static final Path MAP = Path.of("m");
 
     private final Population population;
     private final Traffic traffic;
@@ -51,25 +54,36 @@ public final class Workload {
         return !population.isShrinking() || !oracle.claims().wished(peer).isEmpty();
     }
 
-    /** One transaction of the peer. */
-    public Proposal decide(int peer, Head head, WriteSettings settings) {
+    /** The statements of one random transaction. */
+    public void write(int peer, Rights rights, Transaction transaction) {
         if (!mayWrite(peer)) {
-            return Change.NOTHING; // it has cancelled its last subscription while this write waited for the lock
+            return; // it has cancelled its last subscription while this write waited for the lock
         }
-        Transaction transaction = head.transaction(settings);
         if (random.nextInt(100) < traffic.evictPercent()) {
-            DocumentKey key = key(peer);
+            DocumentKey key = key(peer, rights);
             transaction.evict(key.collection(), key.id());
         } else {
             for (int i = random.nextInt(1, 4); i > 0; i--) {
-                write(transaction, key(peer));
+                write(transaction, key(peer, rights));
             }
         }
-        Change change = transaction.seal();
-        if (change instanceof Change.Local local) {
-            oracle.decided(peer, head, local);
+    }
+
+    /** Writes the token into a random document. */
+    void attach(int peer, Rights rights, Transaction transaction, Value token) {
+        DocumentKey key = key(peer, rights);
+        transaction.insert(key.collection(), document(key), Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+        transaction.update(key.collection(), key.id(), List.of(new Modification.Set(PHOTO, token)), Typing.FLEXIBLE);
+    }
+
+    /** Evicts all documents of a random collection, as a nightly job does. */
+    void evictCollection(Transaction transaction) {
+        String collection = anyKey().collection();
+        for (int tenant = 0; tenant < traffic.tenants(); tenant++) {
+            for (int number = 0; number < traffic.documentsPerTenant(); number++) {
+                transaction.evict(collection, Wish.id(tenant, number));
+            }
         }
-        return change;
     }
 
     private void write(Transaction transaction, DocumentKey key) {
@@ -160,9 +174,18 @@ public final class Workload {
         };
     }
 
+    /** Mostly what the user may write. */
+    private DocumentKey key(int peer, Rights rights) {
+        DocumentKey key = key(peer);
+        return  rights.mayWrite(key) || random.nextInt(8) == 0
+                ? key
+                : new DocumentKey(key.collection(), Wish.id(0, random.nextInt(traffic.documentsPerTenant())));
+    }
+
     /** Mostly what the peer wants itself; where the others rely on it, only that. */
     private DocumentKey key(int peer) {
-        SortedSet<Wish> wishes = oracle.claims().wished(peer);
+        SortedSet<Wish> wishes = new TreeSet<>(oracle.claims().wished(peer));
+        wishes.remove(Backlog.SUBSCRIPTION);
         boolean isOwn = population.isShrinking() || random.nextInt(5) > 0;
         DocumentKey key = anyKey();
         while (isOwn && !wishes.isEmpty() && !isWished(wishes, key)) {

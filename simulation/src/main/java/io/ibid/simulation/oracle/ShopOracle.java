@@ -1,0 +1,317 @@
+package io.ibid.simulation.oracle;
+
+import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.VirtualTime;
+import io.ibid.simulation.population.User;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The invariants of worlds with logins and attachments, in which peer 0 is the server. One thread.
+ *
+ * <ul>
+ *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
+ *   <li>I17: a device reports no write of its present user as synced that the server lacks.
+ *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its author lacked.
+ * </ul>
+ */
+public final class ShopOracle {
+
+    private static final int SERVER = 0;
+
+    /** A login takes effect with a few commits. This allows for the slowest disk, and for the writes that wait before them. */
+    private static final long SETTLE_US = 4_000_000;
+
+    /** One document's part of a transaction on a device. */
+    private static final class Write {
+        private final Written transaction;
+        private final DocumentKey key;
+        private final long commit;
+        private final String user;
+
+        /** Whether its user has had the right to write the document, then or since. */
+        private boolean wasPermitted;
+
+        /** The content that it has attached, while the device answers for it. */
+        private @Nullable AttachmentId content;
+
+        Write(Written transaction, DocumentKey key, long commit, User user) {
+            this.transaction = transaction;
+            this.key = key;
+            this.commit = commit;
+            this.user = user.name();
+            this.wasPermitted = user.rights().mayWrite(key);
+        }
+
+        Dot dot() {
+            return transaction.dot(key);
+        }
+
+        int device() {
+            return transaction.origin();
+        }
+
+        @Override
+        public String toString() {
+            return user + "'s write of " + Oracle.name(key) + " in commit " + commit + " of peer " + device();
+        }
+    }
+
+    private final Oracle oracle;
+    private final Claims claims;
+    private final List<SimulatedPeer> peers;
+    private final VirtualTime time;
+    private final List<Write> writes = new ArrayList<>();
+    private final long[] settledAtUs;
+
+    public ShopOracle(Oracle oracle, List<SimulatedPeer> peers, VirtualTime time) {
+        this.oracle = oracle;
+        this.claims = oracle.claims();
+        this.peers = peers;
+        this.time = time;
+        this.settledAtUs = new long[peers.size()];
+    }
+
+    // ---- what happens
+
+    public void loggedIn(int device, User user) {
+        if (!claims.user(device).equals(user)) {
+            settle(device);
+        }
+        claims.loggedIn(device, user);
+        for (Write write : writes) {
+            write.wasPermitted |= write.device() == device && write.user.equals(user.name()) && user.rights().mayWrite(write.key);
+        }
+    }
+
+    /** The device begins to apply a login. */
+    public void settle(int device) {
+        settledAtUs[device] = time.nowUs() + SETTLE_US;
+    }
+
+    /** Takes the place of {@link Oracle#decided}. */
+    public void decided(int peer, User user, Head head, Change.Local change) {
+        Written transaction = oracle.record(peer, head, change);
+        if (peer == SERVER || transaction == null) {
+            return;
+        }
+        for (Change.DocumentChange document : change.documents()) {
+            if (document instanceof Change.Write changed && transaction.dots().containsKey(changed.key())) {
+                Write write = new Write(transaction, changed.key(), head.commitId() + 1, user);
+                User present = claims.user(peer);
+                write.wasPermitted |= present.name().equals(user.name()) && present.rights().mayWrite(write.key);
+                write.content = contentIn(changed.delta().slots(), write.dot());
+                writes.add(write);
+            }
+        }
+    }
+
+    /** A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices have released. */
+    public void restored(int peer) {
+        writes.stream().filter(write -> peer == SERVER || peer == write.device()).forEach(write -> write.content = null);
+    }
+
+    public void published(int peer, Commit commit) {
+        for (Touch touch : commit.touched()) {
+            Record record = commit.after().record(touch.key());
+            for (Write write : writes) {
+                if (record == null || !write.key.equals(touch.key()) || !record.vv().covers(write.dot()) || oracle.isLost(write.transaction)) {
+                    continue;
+                }
+                if (peer != write.device()) {
+                    if (oracle.shares().count("I18", true) && !write.wasPermitted && !cells(record.document().slots(), write.dot()).isEmpty()) {
+                        throw new Violation("I18", "peer " + peer + " shows " + write + ", which that user never had the right to make");
+                    }
+                } else if (write.content != null && contentIn(record.document().slots(), write.dot()) == null) {
+                    write.content = null; // the device has seen the token overwritten or deleted
+                }
+            }
+        }
+    }
+
+    /** The live cells that the event has written. */
+    private static List<Cell> cells(Slots slots, Dot dot) {
+        List<Cell> cells = new ArrayList<>();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            for (int j = 0; j < slot.size(); j++) {
+                if (slot.dot(j).equals(dot) && !(slot.cell(j) instanceof Cell.Tomb)) {
+                    cells.add(slot.cell(j));
+                }
+            }
+        }
+        return cells;
+    }
+
+    private static @Nullable AttachmentId contentIn(Slots slots, Dot dot) {
+        for (Cell cell : cells(slots, dot)) {
+            if (cell instanceof Cell.Attachment(var token)) {
+                return AttachmentToken.idOf(token);
+            }
+        }
+        return null;
+    }
+
+    // ---- at any time
+
+    /** Checks what each device shows and reports to its user. */
+    public void inspect() {
+        for (SimulatedPeer peer : peers.subList(1, peers.size())) {
+            SimulatedPeer.Process process = peer.process();
+            if (process != null && !peer.disk().isRefusing() && isSettled(peer.number())) {
+                requireSyncedAtServer(peer.number(), ClusterOracle.acknowledged(process, peers.get(SERVER)));
+                try (Published state = process.database().published()) {
+                    requireHidden(peer.number(), state);
+                }
+            }
+        }
+    }
+
+    private boolean isSettled(int device) {
+        return time.nowUs() >= settledAtUs[device];
+    }
+
+    private void requireSyncedAtServer(int device, long synced) {
+        for (Write write : writes) {
+            if (write.device() == device
+                    && write.commit <= synced
+                    && isOfPresentUser(write)
+                    && oracle.shares().count("I17", isOwed(write))
+                    && !hasReached(SERVER, write)) {
+                throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
+            }
+        }
+    }
+
+    private void requireHidden(int device, Published state) {
+        User user = claims.user(device);
+        TreeSet<DocumentKey> own = new TreeSet<>();
+        for (Write write : writes) {
+            if (write.device() == device && isOfPresentUser(write)) {
+                own.add(write.key);
+            } else if (write.device() == device && isOnlyOnDevice(write) && oracle.shares().count("I18", isOwed(write))) {
+                Record record = state.record(write.key);
+                if (record != null && !cells(record.document().slots(), write.dot()).isEmpty()) {
+                    throw new Violation("I18", user.name() + " sees " + write + ", which is not delivered");
+                }
+            }
+        }
+        for (DocumentKey key : oracle.documents()) {
+            if (!user.rights().mayRead(key) && !own.contains(key)) {
+                Record record = state.record(key);
+                if (oracle.shares().count("I18", true) && record != null && record.isVisible(false)) {
+                    throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
+                }
+            }
+        }
+    }
+
+    private boolean isOfPresentUser(Write write) {
+        return write.user.equals(claims.user(write.device()).name());
+    }
+
+    /** A write is owed to the server if it was acknowledged, no restore has taken it back, and no sync scope may have kept it local. */
+    private boolean isOwed(Write write) {
+        return oracle.isAcknowledged(write.transaction) && !claims.wasScoped(write.device(), write.key.collection());
+    }
+
+    private boolean hasReached(int peer, Write write) {
+        return oracle.everShown(peer, write.key).covers(write.dot());
+    }
+
+    private boolean isOnlyOnDevice(Write write) {
+        return IntStream.range(0, peers.size()).noneMatch(peer -> peer != write.device() && hasReached(peer, write));
+    }
+
+    // ---- after the faults
+
+    /** The first write or content of a present user that the server lacks, although that user may write it; null for none. */
+    public @Nullable Violation undelivered() {
+        for (Write write : writes) {
+            if (isOfPresentUser(write) && claims.user(write.device()).rights().mayWrite(write.key) && isOwed(write)) {
+                if (!hasReached(SERVER, write)) {
+                    return new Violation("I16", "the server never got " + write);
+                }
+                if (lacksContent(write)) {
+                    return new Violation("I16", "the server has the token of " + write + ", but not the content " + write.content);
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean lacksContent(Write write) {
+        AttachmentId content = write.content;
+        if (content == null) {
+            return false;
+        }
+        SimulatedPeer server = peers.get(SERVER);
+        try (Published state = published(server);
+                Snapshot disk = server.disk().snapshot()) {
+            Record record = state.record(write.key);
+            return record != null
+                    && content.equals(contentIn(record.document().slots(), write.dot()))
+                    && !BlobTable.isWhole(disk, content);
+        }
+    }
+
+    /** Whether the user may still have work on the device. */
+    public boolean hasLeftovers(SimulatedPeer device, String user) {
+        try (Published state = published(device)) {
+            return state.retained().count() > 0
+                    || writes.stream()
+                            .anyMatch(write -> write.device() == device.number()
+                                    && write.user.equals(user)
+                                    && (!hasReached(SERVER, write) || lacksContent(write)));
+        }
+    }
+
+    /** The first copy that one of these devices retains for its present user; null for none. */
+    public @Nullable Violation retained(List<SimulatedPeer> devices) {
+        for (SimulatedPeer device : devices) {
+            if (!isSettled(device.number())) {
+                return new Violation("I15", device.address() + " is still applying its login");
+            }
+            try (Published state = published(device)) {
+                for (DocumentKey key : oracle.documents()) {
+                    if (state.retained().get(key) != null) {
+                        return new Violation("I15", device.address() + " is connected to a server and still retains " + Oracle.name(key));
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Every user has been back with all rights, so every owed write must have arrived. */
+    public void requireAllDelivered() {
+        for (Write write : writes) {
+            if (!oracle.isLost(write.transaction) && oracle.shares().count("I16", isOwed(write)) && (!hasReached(SERVER, write) || lacksContent(write))) {
+                throw new Violation("I16", "the server lacks " + write + ", or its content");
+            }
+        }
+    }
+
+    private static Published published(SimulatedPeer peer) {
+        return Objects.requireNonNull(peer.process()).database().published();
+    }
+}

@@ -1,0 +1,122 @@
+package io.ibid.simulation.workload;
+
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.SimulatedNetwork.Connection;
+import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.population.Wish;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks after it has carried an
+ * eighth of that, and the backlog must reach all peers before any pair of them has exchanged a few times its size. Peers of earlier releases
+ * promise no such thing, so their connections last. One thread.
+ */
+public final class Backlog {
+
+    /** All peers have it from the start, in the worlds that end with a backlog. */
+    public static final Wish SUBSCRIPTION = Wish.whole("backlog");
+
+    private static final int BYTES = 64_000;
+    private static final int CONNECTION_BYTES = BYTES / 8;
+
+    /** Two peers of a mesh may each send the backlog to the other, and each session has a handshake. */
+    private static final int PAIR_BYTES_MAX = 4 * BYTES;
+
+    private static final int DOCUMENTS = 32;
+    private static final long DEADLINE_US = 900_000_000;
+    private static final long POLL_US = 250_000;
+
+    private enum Shape {
+        MANY_TRANSACTIONS,
+        ONE_TRANSACTION,
+        ONE_DOCUMENT
+    }
+
+    private final Cluster cluster;
+    private final SplittableRandom random;
+    private final Shape shape;
+    private final List<DocumentKey> keys;
+    private final Map<Connection, Integer> bytesByConnection = new IdentityHashMap<>();
+    private final Map<String, Integer> bytesByPair = new TreeMap<>();
+
+    public Backlog(Cluster cluster, SplittableRandom random) {
+        this.cluster = cluster;
+        this.random = random;
+        this.shape = Shape.values()[random.nextInt(Shape.values().length)];
+        this.keys = IntStream.range(0, shape == Shape.ONE_DOCUMENT ? 1 : DOCUMENTS)
+                .mapToObj(number -> new DocumentKey(SUBSCRIPTION.collection(), Wish.id(0, number)))
+                .toList();
+    }
+
+    /** Requires that all peers run, and that no other fault happens any more. */
+    public void deliver() {
+        SimulatedPeer author = cluster.peers().get(random.nextInt(cluster.peers().size()));
+        cluster.trace(author.address(), "backlog", shape);
+        cluster.peers().forEach(other -> cluster.network().cut(author.address(), other.address()));
+        cluster.network().died(author.address(), true);
+        for (List<DocumentKey> part : shape == Shape.MANY_TRANSACTIONS ? keys.stream().map(List::of).toList() : List.of(keys)) {
+            cluster.write(author, transaction -> part.forEach(key -> insert(transaction, key)), () -> {});
+        }
+        await(List.of(author));
+        cluster.network().onArrival(this::onArrival);
+        cluster.network().healAll();
+        await(cluster.peers());
+    }
+
+    private void insert(Transaction transaction, DocumentKey key) {
+        byte[] bytes = new byte[BYTES / keys.size() / 2];
+        random.nextBytes(bytes);
+        Value.Struct document = Value.Struct.builder()
+                .put("_id", key.id().value())
+                .put("text", Value.of(HexFormat.of().formatHex(bytes)))
+                .build();
+        transaction.insert(key.collection(), document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+    }
+
+    private void onArrival(Connection end, int bytes) {
+        if (cluster.peer(end.from()).release != Release.CURRENT || cluster.peer(end.to()).release != Release.CURRENT) {
+            return;
+        }
+        String pair = end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
+        bytesByPair.merge(pair, bytes, Integer::sum);
+        if (bytesByConnection.merge(end, bytes, Integer::sum) >= CONNECTION_BYTES) {
+            cluster.trace(end.from(), "reset", end.to());
+            end.reset();
+        }
+    }
+
+    private void await(List<SimulatedPeer> peers) {
+        long deadlineUs = cluster.time().nowUs() + DEADLINE_US;
+        for (SimulatedPeer peer : peers) {
+            while (!hasAll(peer)) {
+                if (cluster.time().nowUs() >= deadlineUs || bytesByPair.values().stream().anyMatch(bytes -> bytes > PAIR_BYTES_MAX)) {
+                    throw new Violation(
+                            "I19",
+                            peer.address() + " lacks a backlog of " + BYTES + " bytes (" + shape + ") after these bytes: " + bytesByPair);
+                }
+                cluster.time().runUntil(cluster.time().nowUs() + POLL_US);
+            }
+        }
+    }
+
+    private boolean hasAll(SimulatedPeer peer) {
+        try (Published state = Objects.requireNonNull(peer.process()).database().published()) {
+            return keys.stream().allMatch(key -> state.record(key) != null);
+        }
+    }
+}

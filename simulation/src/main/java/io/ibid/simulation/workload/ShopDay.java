@@ -1,0 +1,249 @@
+package io.ibid.simulation.workload;
+
+import io.ibid.core.attachment.Attachments;
+import io.ibid.core.attachment.Upload;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.database.Database;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.SimulatedAuthority;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Claims;
+import io.ibid.simulation.oracle.ShopOracle;
+import io.ibid.simulation.oracle.Violation;
+import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.User;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens in a shop besides writes and faults: users log in and out, logins are renewed, expire and are revoked, uplinks fail, photos are
+ * taken, and the day is evicted. Peer 0 is the server. As in a storm, each seed leaves some of these out. One thread.
+ */
+public final class ShopDay {
+
+    private static final List<String> USERS = List.of("anna", "ben");
+    private static final long LOGIN_MS_MAX = 8_000;
+    private static final long OUTAGE_US_MAX = 10_000_000;
+
+    /** The time that work has to reach the server once nothing hinders it. */
+    private static final long DELIVERY_US = 180_000_000;
+
+    private static final long POLL_US = 250_000;
+
+    private enum Action {
+        CHANGE_USER,
+        CHANGE_RIGHTS,
+        RENEW,
+        LOG_OUT,
+        REVOKE,
+        OUTAGE,
+        PHOTO,
+        NIGHTLY_EVICT,
+        COLLECT_GARBAGE
+    }
+
+    private final Cluster cluster;
+    private final Workload workload;
+    private final Claims claims;
+    private final ShopOracle oracle;
+    private final SplittableRandom random;
+    private final List<String> collections = new ArrayList<>();
+    private final List<Action> actions = new ArrayList<>();
+    private final List<AttachmentId> photos = new ArrayList<>();
+    private final BitSet loggedOut = new BitSet();
+
+    /** The clock of the certificate authority, which never repeats a time. */
+    private long authorityMs;
+
+    public ShopDay(Cluster cluster, Traffic traffic, Workload workload, Claims claims, ShopOracle oracle, SplittableRandom random) {
+        this.cluster = cluster;
+        this.workload = workload;
+        this.claims = claims;
+        this.oracle = oracle;
+        this.random = random;
+        collections.addAll(traffic.collections());
+        collections.add(Backlog.SUBSCRIPTION.collection());
+        actions.add(Action.PHOTO);
+        Arrays.stream(Action.values()).filter(action -> random.nextInt(3) > 0).forEach(actions::add);
+    }
+
+    /** Before the peers start. */
+    public void open() {
+        cluster.peers().forEach(peer -> peer.requiresLogins = true);
+        server().logIn(Grant.SERVER);
+        devices().forEach(device -> logIn(device, new User(pick(USERS), anyRights()), false));
+    }
+
+    /** Sets up a new process as the server and the SDK do. */
+    public void started(SimulatedPeer peer, Database database) {
+        if (peer == server()) {
+            database.listen(database.attachments().fetchAutomatically());
+        } else {
+            database.sync().deliveries().expectServer();
+        }
+        oracle.settle(peer.number());
+    }
+
+    public boolean isLoggedOut(SimulatedPeer peer) {
+        return loggedOut.get(peer.number());
+    }
+
+    /** One random action at the peer, if it runs. */
+    public void act(SimulatedPeer peer) {
+        SimulatedPeer.Process process = peer.process();
+        Action action = pick(actions);
+        if (process == null) {
+            return;
+        }
+        Database database = process.database();
+        User user = claims.user(peer.number());
+        if (peer == server()) {
+            if (action == Action.REVOKE) {
+                String name = pick(USERS);
+                cluster.trace(peer.address(), "revoke", name);
+                database.revocations().add(SimulatedAuthority.revoke(name, authorityNowMs()), failure -> traceFailure(peer, failure));
+            }
+        } else if (isLoggedOut(peer)) {
+            logIn(peer, new User(pick(USERS), anyRights()), false);
+        } else {
+            switch (action) {
+                case CHANGE_USER -> logIn(peer, new User(USERS.get(1 - USERS.indexOf(user.name())), anyRights()), false);
+                case CHANGE_RIGHTS -> logIn(peer, new User(user.name(), anyRights()), false);
+                case RENEW, REVOKE -> logIn(peer, user, random.nextBoolean());
+                case LOG_OUT -> logOut(peer);
+                case OUTAGE -> cutUplink(peer);
+                case PHOTO -> takePhoto(peer, database.attachments());
+                case NIGHTLY_EVICT -> cluster.write(peer, workload::evictCollection, () -> {});
+                case COLLECT_GARBAGE -> {
+                    // The collector's ten minutes are longer than a run. This deletes what it would delete.
+                    cluster.trace(peer.address(), "collect", "");
+                    photos.forEach(database.attachments()::discard);
+                }
+            }
+        }
+    }
+
+    private void logIn(SimulatedPeer device, User user, boolean expires) {
+        long nowMs = authorityNowMs();
+        long expiresAtMs = expires ? nowMs + random.nextLong(LOGIN_MS_MAX) : Grant.NEVER;
+        cluster.trace(device.address(), "log in", user + (expires ? " for " + (expiresAtMs - nowMs) + " ms" : ""));
+        loggedOut.clear(device.number());
+        oracle.loggedIn(device.number(), user);
+        closeLinks(device);
+        device.logIn(new Grant(user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
+    }
+
+    private void logOut(SimulatedPeer device) {
+        cluster.trace(device.address(), "log out", "");
+        loggedOut.set(device.number());
+        closeLinks(device);
+        device.logOut();
+    }
+
+    /** A transport closes the links that have shown the former login. */
+    private void closeLinks(SimulatedPeer device) {
+        cluster.network().died(device.address(), true);
+    }
+
+    private long authorityNowMs() {
+        authorityMs = Math.max(authorityMs + 1, SimulatedPeer.WALL_START_MS + cluster.time().nowUs() / 1_000);
+        return authorityMs;
+    }
+
+    private void cutUplink(SimulatedPeer device) {
+        cluster.trace(device.address(), "cut", server().address());
+        cluster.network().cut(device.address(), server().address());
+        cluster.network().cut(server().address(), device.address());
+        cluster.time().after(random.nextLong(OUTAGE_US_MAX), () -> {
+            cluster.trace(device.address(), "heal", server().address());
+            cluster.network().heal(device.address(), server().address());
+        });
+    }
+
+    private void takePhoto(SimulatedPeer device, Attachments attachments) {
+        byte[] bytes = new byte[photoBytes()];
+        random.nextBytes(bytes);
+        Upload upload = attachments.upload();
+        upload.write(bytes, 0, bytes.length);
+        AttachmentId id = upload.finish();
+        attachments.add(upload, added -> {
+            upload.close();
+            if (added instanceof Attachments.Added.Failed(Throwable cause)) {
+                traceFailure(device, cause);
+            } else if (isLoggedOut(device)) {
+                attachments.unpin(id);
+            } else {
+                cluster.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");
+                photos.add(id);
+                Value token = AttachmentToken.of(id, bytes.length, Value.Struct.EMPTY);
+                Rights rights = claims.user(device.number()).rights();
+                cluster.write(device, transaction -> workload.attach(device.number(), rights, transaction, token), () -> attachments.unpin(id));
+            }
+        });
+    }
+
+    /** Mostly small. The first photo may have several chunks, and even a file of its own. */
+    private int photoBytes() {
+        return photos.isEmpty() && random.nextInt(8) == 0 ? random.nextInt(70_000, 300_000) : random.nextInt(16, 4_000);
+    }
+
+    private void traceFailure(SimulatedPeer peer, @Nullable Throwable failure) {
+        if (failure != null) {
+            cluster.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** The faults have ended: every device gets a lasting login for its last user. */
+    public void renewAll() {
+        devices().forEach(device -> logIn(device, claims.user(device.number()), false));
+    }
+
+    /** What the present users have written and may write must reach the server, whatever other users have left. */
+    public void awaitDelivery() {
+        await(oracle::undelivered);
+    }
+
+    /** Each user logs in at every device with all rights. Then nothing may be left. */
+    public void deliverLeftovers() {
+        for (String name : USERS) {
+            List<SimulatedPeer> waiting = devices().stream().filter(device -> oracle.hasLeftovers(device, name)).toList();
+            waiting.forEach(device -> logIn(device, new User(name, Rights.UNRESTRICTED), false));
+            await(oracle::undelivered);
+            await(() -> oracle.retained(waiting));
+        }
+    }
+
+    private void await(Supplier<@Nullable Violation> pending) {
+        long deadlineUs = cluster.time().nowUs() + DELIVERY_US;
+        for (Violation violation = pending.get(); violation != null; violation = pending.get()) {
+            if (cluster.time().nowUs() >= deadlineUs) {
+                throw violation;
+            }
+            cluster.time().runUntil(cluster.time().nowUs() + POLL_US);
+        }
+    }
+
+    private SimulatedPeer server() {
+        return cluster.peers().getFirst();
+    }
+
+    private List<SimulatedPeer> devices() {
+        return cluster.peers().subList(1, cluster.peers().size());
+    }
+
+    private Rights anyRights() {
+        return pick(List.of(Rights.values()));
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
