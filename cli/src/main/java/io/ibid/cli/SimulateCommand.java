@@ -219,7 +219,7 @@ final class SimulateCommand implements Callable<Integer> {
     private Climate climate(int peersOfEach, Ablation ablation) {
         Climate.Thresholds standard = broken == null ? Climate.Thresholds.MIXED : Climate.Thresholds.PRODUCTION;
         Climate climate = new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
- return inShops ? climate.inShops() : climate;
+        return inShops ? climate.inShops() : climate;
     }
 
     /** What nobody ever said was not tried: the worlds prove less than they seem to. */
@@ -309,7 +309,8 @@ final class SimulateCommand implements Callable<Integer> {
                 + (broken == null ? "" : " --break " + broken)
                 + (thresholds == null
                         ? ""
-                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "") + (inShops ? " --shops" : "")
+                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
+                + (inShops ? " --shops" : "")
                 + option);
     }
 

@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
  */
 public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
 
- private static final int SHOP_PERCENT = 0;
+    private static final int SHOP_PERCENT = 0;
     /** The values that thresholds have. Worlds with tiny ones also restore folders from backups. */
     public enum Thresholds {
         /** The values of production in every world. */

@@ -29,7 +29,7 @@ public final class Shrinking {
         SortedSet<Integer> absent = new TreeSet<>();
         long steps = fewest(whole, absent, first.steps(), invariant);
         // The invariants of a shop need all its peers.
- for (int peer = whole.peers() - 1; peer >= 0 && !whole.isShop(); peer--) {
+        for (int peer = whole.peers() - 1; peer >= 0 && !whole.isShop(); peer--) {
             SortedSet<Integer> fewer = new TreeSet<>(absent);
             fewer.add(peer);
             if (isWrong(whole.only(steps, fewer), invariant)) {

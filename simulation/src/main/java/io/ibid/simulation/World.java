@@ -65,8 +65,8 @@ public final class World implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
     private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
- private static final long INSPECTION_US = 500_000;
- private static final long QUIET_US = 5_000_000;
+    private static final long INSPECTION_US = 500_000;
+    private static final long QUIET_US = 5_000_000;
 
     private final WorldPlan plan;
     private final VirtualTime time = new VirtualTime();
@@ -83,14 +83,14 @@ public final class World implements Cluster {
     private final Faults faults;
     private final SubscriptionChanges turnover;
     private final @Nullable Shop shop;
- private final List<SimulatedPeer> peers = new ArrayList<>();
+    private final List<SimulatedPeer> peers = new ArrayList<>();
     private final List<ObserverOracle> watching = new ArrayList<>();
     private boolean busy = true;
     private long commits;
     private long lastCommitUs;
     private long steps;
 
- private record Shop(ShopDay day, ShopOracle oracle) {}
+    private record Shop(ShopDay day, ShopOracle oracle) {}
 
     /**
      * How a run went.
@@ -207,7 +207,9 @@ public final class World implements Cluster {
         // Whoever speaks in the place of an absent peer is a liar, and need not be readable.
         network.listen(connection -> {
             connected.accept(connection);
-            return isAbsent(peer(connection.from())) ? frame -> {} : seen.reader(message -> heard.accept(connection, message));
+            return isAbsent(peer(connection.from()))
+                    ? frame -> {}
+                    : seen.reader(message -> heard.accept(connection, message));
         });
     }
 
@@ -260,15 +262,20 @@ public final class World implements Cluster {
                 schedule.play(new Stage(this, plan.ablation(), oracle, random.split()));
             }
             calm();
- if (shop != null) { shop.day.renewAll(); shop.day.awaitDelivery(); }
- runUntilQuiet();
+            if (shop != null) {
+                shop.day.renewAll();
+                shop.day.awaitDelivery();
+            }
+            runUntilQuiet();
             secrets.check();
             if (schedule == null) {
                 seen.requireNobodyAccused();
             }
             judgement.settled(plan.traffic().collections());
             watching.forEach(ObserverOracle::settled);
- if (shop != null) { closeShop(shop); }
+            if (shop != null) {
+                closeShop(shop);
+            }
         } catch (Violation found) {
             violation = found;
         } catch (RuntimeException | AssertionError broken) { // the database itself has noticed that something cannot be
@@ -334,8 +341,11 @@ public final class World implements Cluster {
         repeat(traffic.indexingsPerSecond(), this::changeIndex);
         repeat(traffic.wishesPerSecond(), turnover::changeWish);
         repeat(traffic.scopesPerSecond(), turnover::changeScope);
-        if (shop != null) { ShopDay day = shop.day; repeat(SHOP_ACTIONS_PER_PEER_AND_SECOND * plan.peers(), () -> day.act(any())); }
- if (plan.restoresFolders()) {
+        if (shop != null) {
+            ShopDay day = shop.day;
+            repeat(SHOP_ACTIONS_PER_PEER_AND_SECOND * plan.peers(), () -> day.act(any()));
+        }
+        if (plan.restoresFolders()) {
             Restores restores = new Restores(this, random.split());
             repeat(RESTORES_PER_PEER_AND_SECOND * plan.peers(), () -> restores.backUpOrRestore(any()));
         }
@@ -394,7 +404,9 @@ public final class World implements Cluster {
         SimulatedPeer.Process process = peer.start(neighbours, queries, claims.scopes(number));
         process.database().listen(commit -> published(peer, commit));
         indexes.begin(process.database().indexing());
- if (shop != null) { shop.day.started(peer, process.database()); }
+        if (shop != null) {
+            shop.day.started(peer, process.database());
+        }
         if (random.nextInt(100) < plan.traffic().watchPercent()) {
             List<String> collections = plan.traffic().collections();
             watching.add(new ObserverOracle(
@@ -423,7 +435,9 @@ public final class World implements Cluster {
     @Override
     public void restored(SimulatedPeer peer) {
         oracle.forgetStoresOf(peer.number());
- if (shop != null) { shop.oracle.restored(peer.number()); }
+        if (shop != null) {
+            shop.oracle.restored(peer.number());
+        }
     }
 
     private void published(SimulatedPeer peer, Commit commit) {
@@ -442,7 +456,9 @@ public final class World implements Cluster {
             }
         }
         oracle.published(peer.number(), commit);
- if (shop != null) { shop.oracle.published(peer.number(), commit); }
+        if (shop != null) {
+            shop.oracle.published(peer.number(), commit);
+        }
         if (!plan.isCrowd()) {
             secrets.published(peer.number(), commit);
         }
@@ -513,15 +529,18 @@ public final class World implements Cluster {
         }
         WriteSettings settings = process.database().settings().writing();
         User user = claims.user(peer.number());
-        process.database().writer().submitShared(head -> decide(peer.number(), user, head, head.transaction(settings), writes), decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)) {
-                trace.add(peer.address(), "failed", String.valueOf(cause.getMessage()));
-                if (cause instanceof Violation found) {
-                    throw found;
-                }
-            }
-            done.run();
-        });
+        process.database()
+                .writer()
+                .submitShared(
+                        head -> decide(peer.number(), user, head, head.transaction(settings), writes), decided -> {
+                            if (decided instanceof Decided.Failed(Throwable cause)) {
+                                trace.add(peer.address(), "failed", String.valueOf(cause.getMessage()));
+                                if (cause instanceof Violation found) {
+                                    throw found;
+                                }
+                            }
+                            done.run();
+                        });
     }
 
     private Change decide(int peer, User user, Head head, Transaction transaction, Consumer<Transaction> writes) {

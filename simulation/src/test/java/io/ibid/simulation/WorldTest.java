@@ -8,11 +8,10 @@ import ch.qos.logback.classic.Logger;
 import io.ibid.core.error.Ablation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the end. */
@@ -47,31 +46,6 @@ class WorldTest {
         assertThat(run(0, 9)).isEqualTo(reports.subList(0, 10));
     }
 
-    /**
-     * Seeds that once broke a promise.
-     *
-     * <p>700113: a document was written, and evicted by its writer while the write was on its way; the neighbour that got it took
-     * the writer to have it, and never sent it back.
-     *
-     * <p>950147: here it was the claim that was wrong. A peer selected a document by a change of its own that its scope kept from everybody.
-     *
-     * <p>1920: a sync to disk failed, and a partner was then told of a change that "we have it": the comparison with what was lost had been made
-     * before anybody knew.
-     *
-     * <p>4273: a session on a half-open link ended after the next one had begun, and left a download in scratch for which nobody came.
-     *
-     * <p>111915: a session was asked what is held while the last unit of the one before was on its way to the disk; see {@link SlowDiskTest}.
-     *
-     * <p>546: a subscription was called complete because the server whose download was shown in part was no longer connected.
-     *
-     * <p>204141: a download broke off while one of its queries was still being compared, and went on behind that query's documents.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {700_113, 950_147, 1_920, 4_273, 111_915, 546, 204_141})
-    void what_once_went_wrong_stays_mended(long seed) {
-        run(seed, seed);
-    }
-
     /** {@link SyncThresholdTest} has the storms. */
     @Test
     @Tag("slow")
@@ -85,62 +59,14 @@ class WorldTest {
         run(0, 99, Climate.STORMY);
     }
 
-    /** Storms that once broke a promise; {@link InterruptionTest} has scenes of that kind. In 806 a corrected clock passes a time again. */
-    @ParameterizedTest
-    @ValueSource(longs = {299, 388, 733, 806, 1_326, 1_750, 2_022, 2_029, 2_350, 2_669, 2_804, 2_901, 2_951})
-    @Tag("slow")
-    void what_a_storm_once_broke_stays_mended(long seed) {
-        run(seed, seed, Climate.STORMY);
-    }
-
-    /**
-     * Storms with tiny thresholds that once broke a promise.
-     *
-     * <p>1355, 2295: anti-entropy compared a query that only a token at commit 0 called complete.
-     *
-     * <p>2420: a query was compared again while the sender still looked up the last request for it.
-     *
-     * <p>1270: each comparison asked again for documents that were still in flight, so the unit never ended.
-     *
-     * <p>3678, 4311: an interrupted backfill stayed staged after its sender had been restored.
-     *
-     * <p>100770: every anti-entropy round of a session offered again the documents that the remote peer had declined.
-     *
-     * <p>201770: surplus documents are offered one per page, on a slow disk.
-     *
-     * <p>913794: an evicted copy and a new document of its id arrived in one unit, and their merge never went back.
-     *
-     * <p>1010061: a peer commits an INITIAL document, crashes before it publishes it, and later loses it with a restore. The oracle must notice both.
-     *
-     * <p>1010384: a document is evicted again while its first copy is in flight.
-     *
-     * <p>1011763: eight lanes ask about two documents at a time, on a slow disk.
-     *
-     * <p>1011918: a peer cancels its last subscription while one of its writes waits. The workload must leave that write out.
-     *
-     * <p>1012918: a document leaves one subscription, and the other one that selects it is cancelled before it is sent.
-     *
-     * <p>1021532: a sync scope closes while an evicted copy is in flight to the server.
-     *
-     * <p>1036640: anti-entropy repairs a document just as the calm phase ends.
-     *
-     * <p>1040766: like 913794, and the session ends just after the copy is dropped.
-     *
-     * <p>1045975: an interrupted backfill stayed staged for the whole session, because only complete queries were left of it.
-     *
-     * <p>1049903: many evictions invalidate a resume token, and a new subscription overtook the repeated backfill.
-     *
-     * <p>1056731: a progressive backfill dropped a departure, and then the live lane brought the version before it.
-     */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                1_270, 1_355, 2_295, 2_420, 3_678, 4_311, 100_770, 201_770, 913_794, 1_010_061, 1_010_384, 1_011_763,
-                1_011_918, 1_012_918, 1_021_532, 1_036_640, 1_040_766, 1_045_975, 1_049_903, 1_056_731
-            })
-    @Tag("slow")
-    void storms_with_tiny_thresholds_stay_fixed(long seed) {
-        run(seed, seed, Climate.STORMY.tiny());
+    /** A seed changes its meaning with the code, so whatever this finds becomes a directed test. */
+    @Test
+    @Tag("long")
+    void fresh_storms_with_tiny_thresholds_keep_every_promise() {
+        long first = Long.getLong("ibid.firstStorm", new SplittableRandom().nextLong(1_000_000_000));
+        long last = first + Long.getLong("ibid.storms", 5_000) - 1;
+        System.out.println("fresh storms: ./ibid simulate --storm --thresholds tiny --seeds " + first + ".." + last);
+        run(first, last, Climate.STORMY.tiny());
     }
 
     @Test

@@ -15,7 +15,7 @@ public final class Restores {
     private final SplittableRandom random;
     private final TreeMap<Integer, Backup> backupByPeer = new TreeMap<>();
 
- private record Backup(PowerCutStorage disk, SimulatedBlobs files) {}
+    private record Backup(PowerCutStorage disk, SimulatedBlobs files) {}
 
     public Restores(Cluster cluster, SplittableRandom random) {
         this.cluster = cluster;
@@ -30,7 +30,9 @@ public final class Restores {
         Backup backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
         if (backup == null) {
             cluster.trace(peer.address(), "backup", "");
-            backupByPeer.put(peer.number(), new Backup(peer.disk().copy(random.nextLong()), peer.blobs().copy()));
+            backupByPeer.put(
+                    peer.number(),
+                    new Backup(peer.disk().copy(random.nextLong()), peer.blobs().copy()));
             return;
         }
         cluster.trace(peer.address(), "restore", "");

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Storm {
     private static final long SHOP_LINK_US_MAX = 10_000_000;
 
- private final Cluster cluster;
+    private final Cluster cluster;
     private final Machine machine;
     private final Faults faults;
     private final SubscriptionChanges turnover;
     private final @Nullable ShopDay shop;
- private final SplittableRandom random;
+    private final SplittableRandom random;
     private final List<Blow> blows;
     private final TreeMap<String, Double> riskByMessage = new TreeMap<>();
 
@@ -44,17 +44,24 @@ public final class Storm {
         WRITE,
         WISH,
         SCOPE,
- SHOP }
+        SHOP
+    }
 
     public Storm(
-            Cluster cluster, Machine machine, Faults faults, SubscriptionChanges turnover, @Nullable ShopDay shop, SplittableRandom random) {
- this.shop = shop;
+            Cluster cluster,
+            Machine machine,
+            Faults faults,
+            SubscriptionChanges turnover,
+            @Nullable ShopDay shop,
+            SplittableRandom random) {
+        this.shop = shop;
         this.cluster = cluster;
         this.machine = machine;
         this.faults = faults;
         this.turnover = turnover;
         this.random = random;
-        this.blows = Arrays.stream(Blow.values()).filter(blow -> blow != Blow.SHOP || shop != null)
+        this.blows = Arrays.stream(Blow.values())
+                .filter(blow -> blow != Blow.SHOP || shop != null)
                 .filter(blow -> blow == Blow.RESET || random.nextInt(blow == Blow.SCOPE ? 4 : 2) == 0)
                 .toList();
         this.blowsLeft = random.nextInt(20, 200);
@@ -102,7 +109,7 @@ public final class Storm {
             case WRITE -> cluster.write(peer);
             case WISH -> turnover.changeWish(peer);
             case SCOPE -> turnover.changeScope(peer);
- case SHOP -> Objects.requireNonNull(shop).act(peer);
+            case SHOP -> Objects.requireNonNull(shop).act(peer);
         }
     }
 }

@@ -342,7 +342,7 @@ public final class SimulatedNetwork {
                 from.queued -= frame.length;
                 if (handler != null && process.isUp() && !closing) {
                     handler.received(frame);
- arrivals.accept(this, FRAME_HEADER_BYTES + frame.length);
+                    arrivals.accept(this, FRAME_HEADER_BYTES + frame.length);
                 }
                 if (from.open && from.queued == 0 && from.handler != null && from.process.isUp() && !from.closing) {
                     from.handler.drained();

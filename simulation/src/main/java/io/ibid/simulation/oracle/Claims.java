@@ -142,18 +142,21 @@ public final class Claims {
     }
 
     private boolean hasEverLacked(int peer, Predicate<Rights> right) {
-        return users.containsKey(peer) && !users.get(peer).stream().map(User::rights).allMatch(right);
+        return users.containsKey(peer)
+                && !users.get(peer).stream().map(User::rights).allMatch(right);
     }
 
     /** Whether a login has ever kept some peer from writing the document. */
     boolean wasRestricted(DocumentKey key) {
-        return !users.isEmpty() && users.keySet().stream().anyMatch(peer -> hasEverLacked(peer, rights -> rights.mayWrite(key)));
+        return !users.isEmpty()
+                && users.keySet().stream().anyMatch(peer -> hasEverLacked(peer, rights -> rights.mayWrite(key)));
     }
 
     /** Whether the peer's database may remove the document from view by itself, for another user or for narrower rights. */
     boolean mayHide(int peer, DocumentKey key) {
         return hasEverLacked(peer, rights -> rights.mayRead(key))
-                || (users.containsKey(peer) && users.get(peer).stream().map(User::name).distinct().count() > 1);
+                || (users.containsKey(peer)
+                        && users.get(peer).stream().map(User::name).distinct().count() > 1);
     }
 
     boolean wasScoped(int peer, String collection) {
@@ -218,7 +221,8 @@ public final class Claims {
                 .allMatch(wishes ->
                         wishes.equals(always.getFirst()) && wishes.stream().allMatch(Wish::isWhole));
         return isTimeKept
-                && !hasGoneBack && users.isEmpty()
+                && !hasGoneBack
+                && users.isEmpty()
                 && locked.isEmpty()
                 && outlived.isEmpty()
                 && scoped.isEmpty()
@@ -274,7 +278,11 @@ public final class Claims {
      */
     boolean isPromised(
             int sender, int receiver, SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
-        if (wasScoped(sender, key.collection()) || hasEverLacked(sender, rights -> rights.mayWrite(key)) || hasEverLacked(receiver, rights -> rights.mayRead(key)) || locked.contains(key) || outlived.contains(key)) {
+        if (wasScoped(sender, key.collection())
+                || hasEverLacked(sender, rights -> rights.mayWrite(key))
+                || hasEverLacked(receiver, rights -> rights.mayRead(key))
+                || locked.contains(key)
+                || outlived.contains(key)) {
             return false;
         }
         return isIn(wishes, key)
@@ -291,7 +299,10 @@ public final class Claims {
 
     /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
     boolean isUnhindered(DocumentKey key) {
-        return !scoped.containsKey(key.collection()) && !locked.contains(key) && !outlived.contains(key) && !wasRestricted(key);
+        return !scoped.containsKey(key.collection())
+                && !locked.contains(key)
+                && !outlived.contains(key)
+                && !wasRestricted(key);
     }
 
     private boolean isOvertaken(DocumentKey key) {

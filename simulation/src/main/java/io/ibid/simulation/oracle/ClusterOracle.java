@@ -32,7 +32,8 @@ public final class ClusterOracle {
             Machine machine,
             SortedSet<Integer> absent,
             boolean isScripted,
-            boolean changesSubscriptions, boolean hasLogins) {}
+            boolean changesSubscriptions,
+            boolean hasLogins) {}
 
     private final Conditions conditions;
     private final Oracle oracle;

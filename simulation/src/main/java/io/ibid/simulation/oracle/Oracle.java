@@ -67,7 +67,7 @@ public final class Oracle {
     /** Transactions that their author lost with a restore. Other peers may still have them. */
     private final BitSet rolledBack = new BitSet();
 
- private final BitSet lost = new BitSet();
+    private final BitSet lost = new BitSet();
 
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     public Oracle(Claims claims, int watchedOneIn) {
@@ -124,7 +124,8 @@ public final class Oracle {
     }
 
     /** Returns null if the change has no event of its own. */
-    @Nullable Written record(int peer, Head head, Change.Local change) {
+    @Nullable
+    Written record(int peer, Head head, Change.Local change) {
         TreeMap<DocumentKey, Dot> dots = new TreeMap<>();
         TreeMap<DocumentKey, VersionVector> known = new TreeMap<>();
         TreeSet<DocumentKey> deleted = new TreeSet<>();
@@ -158,7 +159,9 @@ public final class Oracle {
                 }
             }
         }
-        if (dots.isEmpty()) { return null; }
+        if (dots.isEmpty()) {
+            return null;
+        }
         dots.forEach((key, dot) -> {
             shares.count("I7", true);
             List<Written> others = byDocument.computeIfAbsent(key, k -> new ArrayList<>());
@@ -444,7 +447,7 @@ public final class Oracle {
             }
         });
         lost.set(transaction.id());
- byDocument.values().forEach(transactions -> transactions.remove(transaction));
+        byDocument.values().forEach(transactions -> transactions.remove(transaction));
         transactionByTick.remove(transaction.origin() + " " + transaction.time());
     }
 
@@ -536,7 +539,9 @@ public final class Oracle {
 
     private boolean isChecked(int supplier, int receiver, Record has, @Nullable Record gets) {
         boolean mayBePurged = has.isTombstone() && claims.isOutlived(has.key()) && gets == null;
-        return claims.user(receiver).rights().mayRead(has.key()) && Claims.isWanted(claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
+        return claims.user(receiver).rights().mayRead(has.key())
+                && Claims.isWanted(
+                        claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
                 && shares.count("I4", !mayBePurged && isOwed(supplier, receiver, has, gets));
     }
 
@@ -563,8 +568,9 @@ public final class Oracle {
 
     /** By kind the receiver's own version decides: what no longer matches there is left as it is. */
     private boolean isOwed(int supplier, int receiver, Record has, @Nullable Record gets) {
-        return claims.mayPass(supplier, receiver, has.key()) && (claims.isOwed(supplier, receiver, has.key())
-                || claims.isOwedWhileSelected(supplier, receiver, gets == null ? has : gets));
+        return claims.mayPass(supplier, receiver, has.key())
+                && (claims.isOwed(supplier, receiver, has.key())
+                        || claims.isOwedWhileSelected(supplier, receiver, gets == null ? has : gets));
     }
 
     private static String liveState(Document document) {

@@ -99,7 +99,9 @@ public final class ShopOracle {
         }
         claims.loggedIn(device, user);
         for (Write write : writes) {
-            write.wasPermitted |= write.device() == device && write.user.equals(user.name()) && user.rights().mayWrite(write.key);
+            write.wasPermitted |= write.device() == device
+                    && write.user.equals(user.name())
+                    && user.rights().mayWrite(write.key);
         }
     }
 
@@ -118,7 +120,8 @@ public final class ShopOracle {
             if (document instanceof Change.Write changed && transaction.dots().containsKey(changed.key())) {
                 Write write = new Write(transaction, changed.key(), head.commitId() + 1, user);
                 User present = claims.user(peer);
-                write.wasPermitted |= present.name().equals(user.name()) && present.rights().mayWrite(write.key);
+                write.wasPermitted |=
+                        present.name().equals(user.name()) && present.rights().mayWrite(write.key);
                 write.content = contentIn(changed.delta().slots(), write.dot());
                 writes.add(write);
             }
@@ -127,19 +130,28 @@ public final class ShopOracle {
 
     /** A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices have released. */
     public void restored(int peer) {
-        writes.stream().filter(write -> peer == SERVER || peer == write.device()).forEach(write -> write.content = null);
+        writes.stream()
+                .filter(write -> peer == SERVER || peer == write.device())
+                .forEach(write -> write.content = null);
     }
 
     public void published(int peer, Commit commit) {
         for (Touch touch : commit.touched()) {
             Record record = commit.after().record(touch.key());
             for (Write write : writes) {
-                if (record == null || !write.key.equals(touch.key()) || !record.vv().covers(write.dot()) || oracle.isLost(write.transaction)) {
+                if (record == null
+                        || !write.key.equals(touch.key())
+                        || !record.vv().covers(write.dot())
+                        || oracle.isLost(write.transaction)) {
                     continue;
                 }
                 if (peer != write.device()) {
-                    if (oracle.shares().count("I18", true) && !write.wasPermitted && !cells(record.document().slots(), write.dot()).isEmpty()) {
-                        throw new Violation("I18", "peer " + peer + " shows " + write + ", which that user never had the right to make");
+                    if (oracle.shares().count("I18", true)
+                            && !write.wasPermitted
+                            && !cells(record.document().slots(), write.dot()).isEmpty()) {
+                        throw new Violation(
+                                "I18",
+                                "peer " + peer + " shows " + write + ", which that user never had the right to make");
                     }
                 } else if (write.content != null && contentIn(record.document().slots(), write.dot()) == null) {
                     write.content = null; // the device has seen the token overwritten or deleted
@@ -208,9 +220,12 @@ public final class ShopOracle {
         for (Write write : writes) {
             if (write.device() == device && isOfPresentUser(write)) {
                 own.add(write.key);
-            } else if (write.device() == device && isOnlyOnDevice(write) && oracle.shares().count("I18", isOwed(write))) {
+            } else if (write.device() == device
+                    && isOnlyOnDevice(write)
+                    && oracle.shares().count("I18", isOwed(write))) {
                 Record record = state.record(write.key);
-                if (record != null && !cells(record.document().slots(), write.dot()).isEmpty()) {
+                if (record != null
+                        && !cells(record.document().slots(), write.dot()).isEmpty()) {
                     throw new Violation("I18", user.name() + " sees " + write + ", which is not delivered");
                 }
             }
@@ -252,7 +267,8 @@ public final class ShopOracle {
                     return new Violation("I16", "the server never got " + write);
                 }
                 if (lacksContent(write)) {
-                    return new Violation("I16", "the server has the token of " + write + ", but not the content " + write.content);
+                    return new Violation(
+                            "I16", "the server has the token of " + write + ", but not the content " + write.content);
                 }
             }
         }
@@ -294,7 +310,9 @@ public final class ShopOracle {
             try (Published state = published(device)) {
                 for (DocumentKey key : oracle.documents()) {
                     if (state.retained().get(key) != null) {
-                        return new Violation("I15", device.address() + " is connected to a server and still retains " + Oracle.name(key));
+                        return new Violation(
+                                "I15",
+                                device.address() + " is connected to a server and still retains " + Oracle.name(key));
                     }
                 }
             }
@@ -305,7 +323,9 @@ public final class ShopOracle {
     /** Every user has been back with all rights, so every owed write must have arrived. */
     public void requireAllDelivered() {
         for (Write write : writes) {
-            if (!oracle.isLost(write.transaction) && oracle.shares().count("I16", isOwed(write)) && (!hasReached(SERVER, write) || lacksContent(write))) {
+            if (!oracle.isLost(write.transaction)
+                    && oracle.shares().count("I16", isOwed(write))
+                    && (!hasReached(SERVER, write) || lacksContent(write))) {
                 throw new Violation("I16", "the server lacks " + write + ", or its content");
             }
         }

@@ -101,8 +101,10 @@ public record Population(
                         .boxed()
                         .toList())
                 .toList();
-        List<Boolean> servers = IntStream.range(0, count).mapToObj(peer -> peer == 0).toList();
-        return new Population(isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.wishes, isStar);
+        List<Boolean> servers =
+                IntStream.range(0, count).mapToObj(peer -> peer == 0).toList();
+        return new Population(
+                isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.wishes, isStar);
     }
 
     /** Everybody has it in one form or another; here it is one. Empty now and then. */

@@ -48,6 +48,8 @@ public enum Rights {
                 .toList();
         Value.Struct.Builder queries = Value.Struct.builder();
         collections.forEach(collection -> queries.put(collection, new Value.Array(rules)));
-        return Value.Struct.builder().put("queriesByCollection", queries.build()).build();
+        return Value.Struct.builder()
+                .put("queriesByCollection", queries.build())
+                .build();
     }
 }

@@ -1,6 +1,5 @@
 package io.ibid.simulation.population;
 
-
 /** Who works at a peer, and with which rights. */
 public record User(String name, Rights rights) {
 

@@ -190,7 +190,9 @@ public final class Scenarios {
                 Traffic.draw(random, population.size()),
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
-                schedule, WorldPlan.Kind.PLAIN, null);
+                schedule,
+                WorldPlan.Kind.PLAIN,
+                null);
     }
 
     /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */

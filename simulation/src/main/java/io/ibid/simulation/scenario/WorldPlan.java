@@ -70,7 +70,9 @@ public record WorldPlan(
                 traffic,
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
-                null, Kind.PLAIN, null);
+                null,
+                Kind.PLAIN,
+                null);
     }
 
     /** The same world on other machines. */
@@ -85,7 +87,8 @@ public record WorldPlan(
 
     /** The same world, in a {@code Storm}. */
     WorldPlan stormy() {
-        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, Kind.STORM, tuning);
+        return new WorldPlan(
+                seed, ablation, population, machine, traffic, stepsMax, absent, schedule, Kind.STORM, tuning);
     }
 
     /** The same world, in which a peer never comes. */
@@ -135,7 +138,16 @@ public record WorldPlan(
         Population population = Population.ofShop(random, peers > 0 ? peers : drawn, traffic.collections(), common);
         Machine machine = Machine.cramped(random).slow(random.nextLong(5_000, 50_000));
         return new WorldPlan(
-                seed, Ablation.NONE, population, machine, traffic, Long.MAX_VALUE, Collections.emptySortedSet(), null, Kind.SHOP, null);
+                seed,
+                Ablation.NONE,
+                population,
+                machine,
+                traffic,
+                Long.MAX_VALUE,
+                Collections.emptySortedSet(),
+                null,
+                Kind.SHOP,
+                null);
     }
 
     public boolean isStormy() {
@@ -190,7 +202,8 @@ public record WorldPlan(
 
     public ClusterOracle.Conditions conditions() {
         boolean changesSubscriptions = isStormy() || traffic.wishesPerSecond() > Traffic.NEVER;
-        return new ClusterOracle.Conditions(population, machine, absent, schedule != null, changesSubscriptions, isShop());
+        return new ClusterOracle.Conditions(
+                population, machine, absent, schedule != null, changesSubscriptions, isShop());
     }
 
     public int peers() {

@@ -51,7 +51,7 @@ public final class Backlog {
     private final SplittableRandom random;
     private final Shape shape;
     private final List<DocumentKey> keys;
-    private final Map<Connection, Integer> bytesByConnection = new IdentityHashMap<>();
+    private final IdentityHashMap<Connection, Integer> bytesByConnection = new IdentityHashMap<>();
     private final Map<String, Integer> bytesByPair = new TreeMap<>();
 
     public Backlog(Cluster cluster, SplittableRandom random) {
@@ -65,11 +65,13 @@ public final class Backlog {
 
     /** Requires that all peers run, and that no other fault happens any more. */
     public void deliver() {
-        SimulatedPeer author = cluster.peers().get(random.nextInt(cluster.peers().size()));
+        SimulatedPeer author =
+                cluster.peers().get(random.nextInt(cluster.peers().size()));
         cluster.trace(author.address(), "backlog", shape);
         cluster.peers().forEach(other -> cluster.network().cut(author.address(), other.address()));
         cluster.network().died(author.address(), true);
-        for (List<DocumentKey> part : shape == Shape.MANY_TRANSACTIONS ? keys.stream().map(List::of).toList() : List.of(keys)) {
+        for (List<DocumentKey> part :
+                shape == Shape.MANY_TRANSACTIONS ? keys.stream().map(List::of).toList() : List.of(keys)) {
             cluster.write(author, transaction -> part.forEach(key -> insert(transaction, key)), () -> {});
         }
         await(List.of(author));
@@ -92,7 +94,8 @@ public final class Backlog {
         if (cluster.peer(end.from()).release != Release.CURRENT || cluster.peer(end.to()).release != Release.CURRENT) {
             return;
         }
-        String pair = end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
+        String pair =
+                end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
         bytesByPair.merge(pair, bytes, Integer::sum);
         if (bytesByConnection.merge(end, bytes, Integer::sum) >= CONNECTION_BYTES) {
             cluster.trace(end.from(), "reset", end.to());
@@ -104,10 +107,12 @@ public final class Backlog {
         long deadlineUs = cluster.time().nowUs() + DEADLINE_US;
         for (SimulatedPeer peer : peers) {
             while (!hasAll(peer)) {
-                if (cluster.time().nowUs() >= deadlineUs || bytesByPair.values().stream().anyMatch(bytes -> bytes > PAIR_BYTES_MAX)) {
+                if (cluster.time().nowUs() >= deadlineUs
+                        || bytesByPair.values().stream().anyMatch(bytes -> bytes > PAIR_BYTES_MAX)) {
                     throw new Violation(
                             "I19",
-                            peer.address() + " lacks a backlog of " + BYTES + " bytes (" + shape + ") after these bytes: " + bytesByPair);
+                            peer.address() + " lacks a backlog of " + BYTES + " bytes (" + shape
+                                    + ") after these bytes: " + bytesByPair);
                 }
                 cluster.time().runUntil(cluster.time().nowUs() + POLL_US);
             }

@@ -63,7 +63,13 @@ public final class ShopDay {
     /** The clock of the certificate authority, which never repeats a time. */
     private long authorityMs;
 
-    public ShopDay(Cluster cluster, Traffic traffic, Workload workload, Claims claims, ShopOracle oracle, SplittableRandom random) {
+    public ShopDay(
+            Cluster cluster,
+            Traffic traffic,
+            Workload workload,
+            Claims claims,
+            ShopOracle oracle,
+            SplittableRandom random) {
         this.cluster = cluster;
         this.workload = workload;
         this.claims = claims;
@@ -109,13 +115,15 @@ public final class ShopDay {
             if (action == Action.REVOKE) {
                 String name = pick(USERS);
                 cluster.trace(peer.address(), "revoke", name);
-                database.revocations().add(SimulatedAuthority.revoke(name, authorityNowMs()), failure -> traceFailure(peer, failure));
+                database.revocations()
+                        .add(SimulatedAuthority.revoke(name, authorityNowMs()), failure -> traceFailure(peer, failure));
             }
         } else if (isLoggedOut(peer)) {
             logIn(peer, new User(pick(USERS), anyRights()), false);
         } else {
             switch (action) {
-                case CHANGE_USER -> logIn(peer, new User(USERS.get(1 - USERS.indexOf(user.name())), anyRights()), false);
+                case CHANGE_USER ->
+                    logIn(peer, new User(USERS.get(1 - USERS.indexOf(user.name())), anyRights()), false);
                 case CHANGE_RIGHTS -> logIn(peer, new User(user.name(), anyRights()), false);
                 case RENEW, REVOKE -> logIn(peer, user, random.nextBoolean());
                 case LOG_OUT -> logOut(peer);
@@ -138,7 +146,8 @@ public final class ShopDay {
         loggedOut.clear(device.number());
         oracle.loggedIn(device.number(), user);
         closeLinks(device);
-        device.logIn(new Grant(user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
+        device.logIn(new Grant(
+                user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
     }
 
     private void logOut(SimulatedPeer device) {
@@ -154,7 +163,8 @@ public final class ShopDay {
     }
 
     private long authorityNowMs() {
-        authorityMs = Math.max(authorityMs + 1, SimulatedPeer.WALL_START_MS + cluster.time().nowUs() / 1_000);
+        authorityMs = Math.max(
+                authorityMs + 1, SimulatedPeer.WALL_START_MS + cluster.time().nowUs() / 1_000);
         return authorityMs;
     }
 
@@ -185,7 +195,10 @@ public final class ShopDay {
                 photos.add(id);
                 Value token = AttachmentToken.of(id, bytes.length, Value.Struct.EMPTY);
                 Rights rights = claims.user(device.number()).rights();
-                cluster.write(device, transaction -> workload.attach(device.number(), rights, transaction, token), () -> attachments.unpin(id));
+                cluster.write(
+                        device,
+                        transaction -> workload.attach(device.number(), rights, transaction, token),
+                        () -> attachments.unpin(id));
             }
         });
     }
@@ -214,7 +227,9 @@ public final class ShopDay {
     /** Each user logs in at every device with all rights. Then nothing may be left. */
     public void deliverLeftovers() {
         for (String name : USERS) {
-            List<SimulatedPeer> waiting = devices().stream().filter(device -> oracle.hasLeftovers(device, name)).toList();
+            List<SimulatedPeer> waiting = devices().stream()
+                    .filter(device -> oracle.hasLeftovers(device, name))
+                    .toList();
             waiting.forEach(device -> logIn(device, new User(name, Rights.UNRESTRICTED), false));
             await(oracle::undelivered);
             await(() -> oracle.retained(waiting));

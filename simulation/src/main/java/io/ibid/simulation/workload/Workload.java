@@ -3,11 +3,7 @@ package io.ibid.simulation.workload;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.store.change.Change;
-import io.ibid.core.store.change.Proposal;
-import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
@@ -32,7 +28,7 @@ public final class Workload {
     private static final Path COUNTER = Path.of("n");
     private static final Path PN_COUNTER = Path.of("p");
     private static final Path PHOTO = Path.of("photo");
- private static final Path MAP = Path.of("m");
+    private static final Path MAP = Path.of("m");
 
     private final Population population;
     private final Traffic traffic;
@@ -177,7 +173,7 @@ public final class Workload {
     /** Mostly what the user may write. */
     private DocumentKey key(int peer, Rights rights) {
         DocumentKey key = key(peer);
-        return  rights.mayWrite(key) || random.nextInt(8) == 0
+        return rights.mayWrite(key) || random.nextInt(8) == 0
                 ? key
                 : new DocumentKey(key.collection(), Wish.id(0, random.nextInt(traffic.documentsPerTenant())));
     }
