@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.scenario.WorldPlan;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -74,8 +75,12 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
 
     /** No progress is promised if a receiver drops what it has staged before the next session begins. */
     private static Tuning keepingInterruptedTransfers(Tuning tuning) {
-        SyncThreshold kept = SyncThreshold.INTERRUPTED_BACKFILL_MS;
-        return tuning.with(kept, kept.range().production());
+        Tuning kept = tuning;
+        for (SyncThreshold limit : List.of(
+                SyncThreshold.INTERRUPTED_BACKFILL_MS, SyncThreshold.REUSABLE_BYTES, SyncThreshold.REUSABLE_SEGMENTS)) {
+            kept = kept.with(limit, limit.range().production());
+        }
+        return kept;
     }
 
     /** Anti-entropy runs every few seconds in a fifth of the worlds. */
