@@ -67,8 +67,13 @@ public final class Child implements AutoCloseable {
 
     /** Likewise, for a process that cannot make a file longer than so many KiB: its disk is full when it tries. */
     static Child startWithFullDisk(String name, Path folder, int fileKib, String... arguments) throws IOException {
-        List<String> limited = List.of("bash", "-c", "ulimit -f \"$0\" && exec \"$@\"", String.valueOf(fileKib));
-        return start(name, folder, Map.of(), command -> command.addAll(0, limited), arguments);
+        List<String> limited = List.of("bash", "-c", "ulimit -S -f \"$0\" && exec \"$@\"", String.valueOf(fileKib));
+        return startWith(limited, name, folder, arguments);
+    }
+
+    /** Likewise, through a command that prepares the process and then runs its arguments. */
+    static Child startWith(List<String> launcher, String name, Path folder, String... arguments) throws IOException {
+        return start(name, folder, Map.of(), command -> command.addAll(0, launcher), arguments);
     }
 
     /** Likewise, for a process that has another clock than the machine. */

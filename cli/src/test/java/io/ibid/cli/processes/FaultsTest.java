@@ -2,6 +2,7 @@ package io.ibid.cli.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.cli.Programs;
 import io.ibid.cli.processes.Chain.Role;
 import io.ibid.core.value.Value;
 import java.io.IOException;
@@ -173,6 +174,12 @@ class FaultsTest {
                 assertThat(ids(full)).as("it still reads").containsAll(acknowledged);
                 team.awaitCount(full, "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'", 1);
                 assertThat(ids(server)).as("the server is not concerned").contains("theirs-29");
+
+                Process raise = new ProcessBuilder(
+                                Programs.require("prlimit").toString(), "--pid=" + full.pid(), "--fsize=unlimited:")
+                        .start();
+                assertThat(raise.waitFor()).isZero();
+                team.awaitCount(full, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
             }
             try (Child again = Child.start("again", folder, arguments)) {
                 team.awaitCount(again, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);

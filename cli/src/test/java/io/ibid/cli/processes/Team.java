@@ -16,11 +16,24 @@ final class Team implements AutoCloseable {
     private static final long LIMIT_MS = 60_000;
 
     private final Path folder;
+    private final Path disk;
+    private final List<String> launcher;
     private final SequencedMap<String, Child> members = new LinkedHashMap<>();
     private final List<SlowCable> cables = new ArrayList<>();
 
     Team(Path folder) {
+        this(folder, folder, List.of());
+    }
+
+    /** The members' data is on the disk, while their logs go to the folder. */
+    Team(Path folder, SmallDisk disk) {
+        this(folder, disk.mountPoint(), disk.launcher());
+    }
+
+    private Team(Path folder, Path disk, List<String> launcher) {
+        this.launcher = launcher;
         this.folder = folder;
+        this.disk = disk;
     }
 
     /** Starts a server, or starts it again in its folder. */
@@ -38,13 +51,13 @@ final class Team implements AutoCloseable {
                 new ArrayList<>(List.of(command, "--data", data(name).toString()));
         arguments.addAll(List.of("--http", "127.0.0.1:0", "--api-key", Child.API_KEY, listen, "127.0.0.1:0"));
         arguments.addAll(List.of(more));
-        Child member = Child.start(name, folder, arguments.toArray(String[]::new));
+        Child member = Child.startWith(launcher, name, folder, arguments.toArray(String[]::new));
         members.put(name, member);
         return member;
     }
 
     Path data(String name) {
-        return folder.resolve(name + "-data");
+        return disk.resolve(name + "-data");
     }
 
     /** A cable that leads to the member and works. */

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Group commit: everything that is written during one fsync waits together for the next, so the number of fsyncs adapts to the disk and
  * not to the writers. Nothing is revealed before it is durable: neither an outcome to its writer, nor a snapshot to an observer or a session.
- * Loop only.
+ *
+ * <p>When an fsync fails, its writers learn that their writes are unconfirmed. The store has moved on and cannot take them back, so they stay
+ * in the pipeline, and are published once the storage has recovered and made them durable. Loop only.
  */
 final class CommitPipeline {
 
@@ -30,9 +32,13 @@ final class CommitPipeline {
         void publish(Published state);
     }
 
-    private record Entry(@Nullable Commit commit, @Nullable Published state, Decided decided, Consumer<Decided> done) {}
+    private record Entry(@Nullable Commit commit, @Nullable Published state, Decided decided, Consumer<Decided> done) {
+        Entry withoutOwner() {
+            return new Entry(commit, state, decided, outcome -> {});
+        }
+    }
 
-    /** Idle and Fsyncing alternate. Failed is final: after a failed fsync, a later one that succeeds proves nothing about earlier writes. */
+    /** Idle and Fsyncing alternate. Failed is final, and follows a failure from which the storage does not recover. */
     private sealed interface Phase {
         Phase IDLE = new Idle();
 
@@ -48,7 +54,7 @@ final class CommitPipeline {
     private final Publisher publisher;
     private final Consumer<Throwable> onFailure;
     private Phase phase = Phase.IDLE;
-    /** The entries for the next fsync. Empty unless an fsync is in flight. */
+    /** The entries for the next fsync. Empty unless an fsync is in flight, or the last one has failed. */
     private List<Entry> nextGroup = new ArrayList<>();
 
     /** @param onFailure called when an fsync fails, after which it is unknown what the disk holds */
@@ -73,7 +79,7 @@ final class CommitPipeline {
     /** Adds a write that made no commit. It was decided against earlier writes, so {@code done} waits until those are durable. */
     void after(long headCommit, boolean wroteBatch, Consumer<Decided> done) {
         Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
-        if (phase instanceof Phase.Idle && !wroteBatch) {
+        if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
             done.accept(entry.decided);
         } else {
             enqueue(entry);
@@ -102,9 +108,13 @@ final class CommitPipeline {
             throw new AssertionError("an fsync completed in the phase " + phase);
         }
         if (failure != null) {
-            phase = new Phase.Failed(failure);
             onFailure.accept(failure);
-            failWaiting(group, failure);
+            if (ReadOnlyMode.mayRecoverFrom(failure)) {
+                keepUnconfirmed(group, failure);
+            } else {
+                phase = new Phase.Failed(failure);
+                failWaiting(group, failure);
+            }
             return;
         }
         // The next group goes to the disk before the loop spends time on publishing this one.
@@ -124,12 +134,19 @@ final class CommitPipeline {
         }
     }
 
+    private void keepUnconfirmed(List<Entry> group, Throwable failure) {
+        group.addAll(nextGroup);
+        nextGroup = new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
+        phase = Phase.IDLE;
+        Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
+        group.forEach(entry -> entry.done.accept(unconfirmed));
+    }
+
     /** Fails the entries whose fsync has not reported back, which releases their snapshots. The loop has ended, so it never will. */
     void close(Throwable cause) {
-        if (phase instanceof Phase.Fsyncing(List<Entry> group)) {
-            phase = new Phase.Failed(cause);
-            failWaiting(group, cause);
-        }
+        List<Entry> inFlight = phase instanceof Phase.Fsyncing(List<Entry> group) ? group : new ArrayList<>();
+        phase = new Phase.Failed(cause);
+        failWaiting(inFlight, cause);
     }
 
     private void failWaiting(List<Entry> group, Throwable cause) {

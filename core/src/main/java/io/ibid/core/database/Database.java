@@ -151,6 +151,7 @@ public final class Database {
         this.forbidden = new ForbiddenDocuments(this, env);
         this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
         this.indexing = new Indexing(writer);
+        writer.whenRecovered(indexing::resume);
     }
 
     private void announceTopics() {

@@ -1,8 +1,8 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Env;
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -18,18 +18,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Takes each write from its decision to its durable outcome. A write queues for the {@link WriteLock}. The holder decides and writes the change
  * on its own thread, and releases the lock without waiting for the disk. The loop then passes the change to the {@link CommitPipeline}, which
  * fsyncs and publishes it. Each method names its thread: the loop, the lock holder or any thread.
  *
- * <p>After a failed write or fsync it is unknown what the disk holds. The database then stays readable at the published snapshot and rejects
- * every write with {@code store/backend} until it is opened again.
+ * <p>After a failed write or fsync the database stays readable at the published snapshot, and rejects writes with {@code store/backend}
+ * ({@link ReadOnlyMode}). Each lock holder then first tries whether the storage has recovered, and an empty write does so every second.
  */
 public final class WritePath implements Writer {
-    private static final Logger LOG = Logs.of(WritePath.class);
+    private static final long PROBE_INTERVAL_MS = 1_000;
 
     /** Carries the writes that a lock holder has performed to the loop. */
     @FunctionalInterface
@@ -64,16 +63,26 @@ public final class WritePath implements Writer {
     private final WriteLock lock;
     private final TransactionWatch watch;
     private final CommitPipeline pipeline;
-    /** Why the database is read-only; null while it accepts writes. Never reset. */
-    private volatile @Nullable Throwable readOnlyCause;
+    private final Timers timers;
+    private final ReadOnlyMode readOnly = new ReadOnlyMode();
+
+    /** Loop only. */
+    private final List<Runnable> recoveryListeners = new ArrayList<>();
+
+    /** Whether a probe is scheduled. Loop only. */
+    private boolean isProbing;
 
     WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
         this.store = store;
         this.offload = env.offload();
+        this.timers = env.timers();
         this.ablation = config.ablation();
         this.lock = new WriteLock(env.clock());
         this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
-        this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, this::makeReadOnly);
+        this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, failure -> {
+            readOnly.enter(failure);
+            scheduleProbe();
+        });
     }
 
     @Override
@@ -98,6 +107,10 @@ public final class WritePath implements Writer {
         Write next = granted;
         while (next != null) {
             Write write = next;
+            // Finishing a write moves the head, against which a caller may have decided its transaction already.
+            if (readOnly.isTemporary() && (write instanceof BackgroundWrite || !store.hasUnfinishedWrite())) {
+                tryToRecover(handoff);
+            }
             Outcome outcome = perform(write.decision());
             next = lock.take();
             handoff.performed(() -> settle(outcome, write::done), write == granted && next == null);
@@ -109,19 +122,44 @@ public final class WritePath implements Writer {
         lock.release();
     }
 
+    /** Lock holder. On success the pipeline gets the newest state, and so publishes the unconfirmed commits before it. */
+    private void tryToRecover(Handoff handoff) {
+        Outcome outcome;
+        try {
+            Commit finished = store.resume();
+            outcome = finished == null
+                    ? new Outcome.NewState(store.written().acquire())
+                    : new Outcome.Committed(finished);
+        } catch (RuntimeException | Error e) {
+            readOnly.enter(e);
+            return;
+        }
+        readOnly.leave();
+        handoff.performed(() -> settle(outcome, this::onRecovered), false);
+    }
+
+    private void onRecovered(Decided decided) {
+        if (!(decided instanceof Decided.Failed)) {
+            recoveryListeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Loop. Lets the database recover although nobody writes. */
+    private void scheduleProbe() {
+        if (!isProbing && readOnly.isTemporary()) {
+            isProbing = true;
+            timers.after(PROBE_INTERVAL_MS, () -> {
+                isProbing = false;
+                submit(head -> Change.NOTHING, decided -> {}); // its rejection schedules the next probe
+            });
+        }
+    }
+
     /** Lock holder. Decides and writes one change, without waiting for the disk. */
     private Outcome perform(Decision decision) {
-        Throwable cause = readOnlyCause;
-        if (cause != null && endsTerm(cause)) {
-            return failed(new IbidException(
-                    ErrorCode.CLUSTER_UNAVAILABLE, "This server no longer leads the database", cause));
-        }
-        if (cause != null) {
-            return failed(new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    "The database is read-only since its storage failed (" + cause.getMessage()
-                            + "); open it again to write",
-                    cause));
+        IbidException rejection = readOnly.rejection();
+        if (rejection != null) {
+            return failed(rejection);
         }
         try {
             return switch (decision.decide(store.head())) {
@@ -146,9 +184,10 @@ public final class WritePath implements Writer {
             return commit == null
                     ? new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING))
                     : new Outcome.Committed(commit);
-        } catch (RuntimeException | Error e) { // a batch is atomic, but it is unknown whether this one was written
-            makeReadOnly(e);
-            return failed(e);
+        } catch (RuntimeException | Error e) {
+            readOnly.enter(e);
+            return failed(
+                    store.hasUnfinishedWrite() && ReadOnlyMode.mayRecoverFrom(e) ? ReadOnlyMode.unconfirmed(e) : e);
         }
     }
 
@@ -168,29 +207,32 @@ public final class WritePath implements Writer {
                 }
             }
             case Outcome.NewState(Published state) -> pipeline.changed(state, done);
-            case Outcome.Rejected(Decided decided) -> done.accept(decided);
-        }
-    }
-
-    /** Any thread. Rejects all writes from now on, because the storage has failed or an invariant is broken. */
-    public void makeReadOnly(Throwable cause) {
-        if (readOnlyCause == null) {
-            readOnlyCause = cause;
-            if (!endsTerm(cause)) {
-                LOG.error("The storage failed; the database is read-only until it is opened again", cause);
+            case Outcome.Rejected(Decided decided) -> {
+                scheduleProbe();
+                done.accept(decided);
             }
         }
     }
 
-    /** Whether a failure only means that this server has stopped leading a replicated database, which its replica reports. */
-    private static boolean endsTerm(Throwable failure) {
-        return failure instanceof IbidException e
-                && (e.code() == ErrorCode.CLUSTER_UNAVAILABLE || e.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
+    /** Any thread. Rejects all writes until the database is opened again, because an invariant is broken. */
+    public void makeReadOnly(Throwable cause) {
+        readOnly.enter(
+                ReadOnlyMode.mayRecoverFrom(cause) ? new IllegalStateException(cause.getMessage(), cause) : cause);
     }
 
-    /** Any thread. Whether {@link #makeReadOnly} was called. */
+    /** Any thread. Why the database rejects writes; null while it accepts them. */
+    public @Nullable Throwable readOnlyCause() {
+        return readOnly.cause();
+    }
+
+    /** Any thread. */
     public boolean isReadOnly() {
-        return readOnlyCause != null;
+        return readOnly.cause() != null;
+    }
+
+    /** Calls the listener on the loop whenever the storage has recovered, so that work which a failure has ended can continue. */
+    public void whenRecovered(Runnable listener) {
+        recoveryListeners.add(listener);
     }
 
     TransactionWatch watch() {

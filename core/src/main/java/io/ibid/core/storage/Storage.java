@@ -5,7 +5,10 @@ package io.ibid.core.storage;
  *
  * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside writes and
  * reads; snapshots are taken anywhere. All calls may block and may throw {@link io.ibid.core.error.IbidException} with
- * {@code store/backend}; after a failed write or sync the storage refuses further writes until it was reopened.
+ * {@code store/backend}.
+ *
+ * <p>A storage may recover from such a failure, as from a full disk. If it does, the batch of a failed write has had no effect. The batches
+ * of a failed sync stay visible, and a later sync returns only once they are durable: it must not rely on repeating the fsync.
  */
 public interface Storage extends AutoCloseable {
 

@@ -29,6 +29,7 @@ import io.ibid.core.store.read.SystemRows;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.StoreId;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confinement: {@link #head} and {@link #write} belong to the holder of the write lock, {@link #publish} and {@link #close} to
  * the loop; {@link #published} may be called by anybody. The lock's handover is what makes one holder's writes visible to the next.
  *
- * <p>After {@link #write} failed the store must not be written any more: what became of the batch is unknown until the storage is
- * opened again.
+ * <p>After a failed {@link #write} or fsync the store must not be written until {@link #resume} has succeeded.
  */
 public final class Store implements AutoCloseable {
 
@@ -52,6 +52,9 @@ public final class Store implements AutoCloseable {
     private WriteMemory batchMemory = new WriteMemory(account, Long.MAX_VALUE);
     private @Nullable Spill spill;
     private volatile Published published;
+    /** Finishes the change in parts that is decided, but whose application a failure has interrupted. */
+    private @Nullable Supplier<@Nullable Commit> unfinished;
+
     private boolean isSettled;
     private boolean closed;
 
@@ -173,17 +176,46 @@ public final class Store implements AutoCloseable {
             Opening.settle(storage, new Batch(), residence);
             isSettled = true;
         }
-        Published previous = head.newest();
-        Image before = previous.image();
+        Image before = head.newest().image();
         long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
         Parts parts = new Parts(storage, commitId, batchMemory);
         Applied applied = apply(change, before, commitId, parts);
-        Recent recent = parts.isEmpty() ? before.recent().after(applied.batch()) : Recent.NONE;
         if (parts.isEmpty()) {
-            storage.write(applied.batch());
-        } else {
-            parts.apply(applied.batch());
+            return advance(change, commitId, applied, before.recent().after(applied.batch()));
         }
+        unfinished = () -> {
+            parts.finish();
+            unfinished = null;
+            return advance(change, commitId, applied, Recent.NONE);
+        };
+        return unfinished.get();
+    }
+
+    /** Whether the last {@link #write} has failed after its change was decided, so that {@link #resume} will finish it. */
+    public boolean hasUnfinishedWrite() {
+        return unfinished != null;
+    }
+
+    /**
+     * Tries whether the storage has recovered from a failure, and makes all that was written durable. Holder of the write lock.
+     *
+     * @return as {@link #write}, for an unfinished write; otherwise null
+     * @throws IbidException {@code store/backend} while the storage still fails
+     */
+    public @Nullable Commit resume() {
+        storage.write(new Batch());
+        storage.sync();
+        if (unfinished != null) {
+            return unfinished.get();
+        }
+        Parts.recover(storage);
+        return null;
+    }
+
+    /** Moves the head to the state after a change that the storage has taken. */
+    private @Nullable Commit advance(Change change, long commitId, Applied applied, Recent recent) {
+        Published previous = head.newest();
+        Image before = previous.image();
         names.written();
         Published newest = new Published(
                 new Image(
@@ -213,15 +245,23 @@ public final class Store implements AutoCloseable {
         }
     }
 
+    /** Writes the change's batch, or its parts and the entry that decides them. Has no effect if it throws. */
     private Applied apply(Change decided, Image before, long commitId, Parts parts) {
         boolean isDatedAnew = before.ablation().has(Ablation.Switch.APPLYCLOCK);
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try {
-            return Apply.apply(
+            Applied applied = Apply.apply(
                     before, commitId, change, head.actor(before.identity().epoch()), parts);
+            if (parts.isEmpty()) {
+                storage.write(applied.batch());
+            } else {
+                parts.decide(applied.batch());
+            }
+            return applied;
         } catch (RuntimeException | Error e) {
             names.discardUnwritten();
             parts.discard(e);
+            releaseWrite();
             throw e;
         }
     }

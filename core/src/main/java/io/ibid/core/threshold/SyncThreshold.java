@@ -26,7 +26,7 @@ public enum SyncThreshold implements Threshold {
     PENALIZED_PEERS(Range.limit(1_000)),
     /** The least time between two changes of the store id that remote peers cause. */
     STORE_RENEWAL_PAUSE_MS(Range.limit(3_600_000)),
-    /** The longest time for which senders are asked to stay away when the disk fails. */
+    /** How long a receiver holds changes that its disk rejects, and how long a sender stays away whose unit is too large to stage. */
     STORAGE_BACKOFF_MS(Range.tunable(30_000, 2_000, 4_000)),
 
     // ---- sessions

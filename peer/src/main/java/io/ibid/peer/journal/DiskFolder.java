@@ -1,6 +1,7 @@
 package io.ibid.peer.journal;
 
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FreeSpace;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
@@ -39,6 +40,11 @@ record DiskFolder(Path directory) implements Folder {
     @Override
     public void force() throws IOException {
         DurableDirectory.sync(directory);
+    }
+
+    @Override
+    public long freeBytes() {
+        return FreeSpace.of(directory);
     }
 
     @Override

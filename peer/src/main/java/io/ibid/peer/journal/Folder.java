@@ -18,6 +18,9 @@ interface Folder {
     /** Returns once it is on disk which files there are. */
     void force() throws IOException;
 
+    /** How many more bytes the files may take. */
+    long freeBytes();
+
     /** One file. Not for several threads, but that {@link #force} may run beside the others. */
     interface Sheet extends Closeable {
 

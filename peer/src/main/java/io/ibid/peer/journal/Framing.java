@@ -24,6 +24,8 @@ final class Framing {
     void write(List<byte[]> entries, long number, long firstUncertain, Segment segment) throws IOException {
         this.number = number;
         this.firstUncertain = firstUncertain;
+        block = 0; // a failed write may have left part of a piece
+        content = 0;
         for (byte[] entry : entries) {
             writeLength(entry.length, segment);
             for (int written = 0; written < entry.length; ) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>They gather in memory, and a sync writes and forces all of them at once; meanwhile nobody else touches the file, which would make the
  * disk slower. Entries that have found their {@link Home} for good are not needed any more, and their file is written again from its
- * beginning. After a failure nobody knows what the disk holds: all later calls fail.
+ * beginning.
  *
- * <p>Thread-safe; who appends waits for no disk unless {@code JOURNAL_BUFFER_BYTES} wait already.
+ * <p>An append reserves the room of its entry first, so a full disk rejects the entry and leaves the journal intact. A failed write is
+ * repeated by the next call. A failed fsync is never repeated, because the system may have dropped the pages and would report success:
+ * the journal {@linkplain #isSuspect is suspect} then, and all calls fail until {@link #clear}.
+ *
+ * <p>Thread-safe; an append waits for no disk unless it must extend a file, or {@code JOURNAL_BUFFER_BYTES} wait already.
  */
 public final class Journal implements AutoCloseable {
 
@@ -52,6 +58,22 @@ public final class Journal implements AutoCloseable {
         void entry(byte[] entry, long position);
     }
 
+    /** Entries that are written together, from the position {@code from} on. */
+    private static final class Group {
+        final List<byte[]> entries;
+        final long from;
+        /** Chosen by the first attempt. A repetition overwrites the same blocks, so that no block number occurs twice. */
+        @Nullable
+        Segment segment;
+
+        long offset;
+
+        Group(List<byte[]> entries, long from) {
+            this.entries = entries;
+            this.from = from;
+        }
+    }
+
     private final Folder folder;
     private final Home home;
 
@@ -70,6 +92,15 @@ public final class Journal implements AutoCloseable {
     private long begin;
 
     private long end;
+
+    /** The group whose write has failed. Guarded by {@link #writing}. */
+    private @Nullable Group unwritten;
+
+    /** The file that was written last. Guarded by {@link #writing}. */
+    private @Nullable Segment written;
+
+    /** The current file has room for the entries before this position. */
+    private volatile long reserved;
 
     /** Everything before this position is on disk. */
     private volatile long durable;
@@ -136,7 +167,11 @@ public final class Journal implements AutoCloseable {
                 for (String file : files) {
                     folder.delete(file);
                 }
+                unwritten = null;
+                written = null;
+                reserved = 0;
                 restart(next());
+                failure = null;
             }
         }
     }
@@ -150,24 +185,44 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Appends an entry, which must not be empty and not change any more.
+     * Appends an entry, which must not be empty and not change any more. If this throws, the entry is not appended.
      *
-     * @return the position behind it
+     * @param accept gets the position behind the entry, and may reject the entry by throwing
      */
-    public long append(byte[] entry) throws IOException {
-        long position;
-        boolean isMuch;
-        synchronized (this) {
-            waiting.add(entry);
-            waitingBytes += entry.length;
-            end += Framing.lengthBytes(entry.length) + entry.length;
-            position = end;
-            isMuch = DiskThreshold.JOURNAL_BUFFER_BYTES.isExceededBy(waitingBytes);
-        }
-        if (isMuch) {
+    public void append(byte[] entry, LongConsumer accept) throws IOException {
+        long bytes = (long) Framing.lengthBytes(entry.length) + entry.length;
+        if (isBufferFull()) {
             write();
         }
-        return position;
+        long paddedBytes = bytes + Block.CONTENT_BYTES; // a concurrent sync may pad the last block
+        if (position() + paddedBytes > reserved) {
+            reserve(paddedBytes);
+        }
+        synchronized (this) {
+            accept.accept(end + bytes);
+            waiting.add(entry);
+            waitingBytes += entry.length;
+            end += bytes;
+        }
+    }
+
+    private synchronized boolean isBufferFull() {
+        return DiskThreshold.JOURNAL_BUFFER_BYTES.isExceededBy(waitingBytes);
+    }
+
+    /** Makes room for further entries of this size, or throws if the disk has none. */
+    public void reserve(long bytes) throws IOException {
+        synchronized (writing) {
+            writeGroup();
+            long from = firstWaiting();
+            Segment segment = segments.current();
+            segment.reserve(Math.ceilDiv(position() + bytes - from, Block.CONTENT_BYTES) * Block.BYTES);
+            noteRoom(segment, from);
+        }
+    }
+
+    private void noteRoom(Segment segment, long position) {
+        reserved = position + segment.room() / Block.BYTES * Block.CONTENT_BYTES;
     }
 
     /** Returns once all entries are on disk whose {@link #append} returned before this call. */
@@ -175,51 +230,83 @@ public final class Journal implements AutoCloseable {
         long wanted = position();
         synchronized (syncing) {
             if (durable < wanted) {
-                long written = write();
-                try {
-                    segments.force();
-                } catch (IOException | RuntimeException | Error cause) {
-                    failure = cause;
-                    throw cause;
+                long behind;
+                Segment segment;
+                synchronized (writing) {
+                    behind = write();
+                    segment = Objects.requireNonNull(written);
                 }
-                durable = written;
+                home.lengths().note(segment.name(), force(segment));
+                durable = behind;
                 syncs++;
             }
         }
+    }
+
+    private long force(Segment segment) throws IOException {
+        try {
+            return segment.force();
+        } catch (IOException | RuntimeException | Error cause) {
+            failure = cause;
+            reserved = 0;
+            throw cause;
+        }
+    }
+
+    /** Whether an fsync has failed, so that the files may lack entries. These become durable only by reaching their home. */
+    public boolean isSuspect() {
+        return failure != null;
     }
 
     private synchronized long position() {
         return end;
     }
 
+    private synchronized long firstWaiting() {
+        return begin;
+    }
+
     /** Writes what waits, without forcing it; returns the position behind all that was written. */
     private long write() throws IOException {
         synchronized (writing) {
-            if (failure != null) {
-                throw new IOException("an earlier write failed: " + failure.getMessage(), failure);
-            }
-            List<byte[]> entries;
-            long from;
-            long behind;
+            writeGroup();
             synchronized (this) {
-                entries = waiting;
-                from = begin;
-                behind = Block.boundary(end);
-                waiting = new ArrayList<>();
-                waitingBytes = 0;
-                begin = behind;
-                end = behind;
-            }
-            if (!entries.isEmpty()) {
-                try {
-                    Segment segment = segments.at(from, from == durable);
-                    framing.write(entries, from / Block.CONTENT_BYTES, durable / Block.CONTENT_BYTES, segment);
-                } catch (IOException | RuntimeException | Error cause) {
-                    failure = cause;
-                    throw cause;
+                if (!waiting.isEmpty()) {
+                    unwritten = new Group(waiting, begin);
+                    waiting = new ArrayList<>();
+                    waitingBytes = 0;
+                    end = Block.boundary(end);
+                    begin = end;
                 }
             }
-            return behind;
+            writeGroup();
+            return firstWaiting();
+        }
+    }
+
+    /** Writes the unwritten group, if there is one. The caller holds {@link #writing}. */
+    private void writeGroup() throws IOException {
+        if (failure != null) {
+            throw new IOException("an earlier fsync failed: " + failure.getMessage(), failure);
+        }
+        Group group = unwritten;
+        if (group == null) {
+            return;
+        }
+        try {
+            if (group.segment == null) {
+                group.segment = segments.at(group.from, group.from == durable);
+                group.offset = group.segment.used();
+            }
+            Segment segment = group.segment;
+            segment.rewind(group.offset);
+            framing.write(group.entries, group.from / Block.CONTENT_BYTES, durable / Block.CONTENT_BYTES, segment);
+            unwritten = null;
+            written = segment;
+            noteRoom(segment, firstWaiting());
+        } catch (IOException | RuntimeException | Error cause) {
+            reserved = 0;
+            throw cause;
         }
     }
 

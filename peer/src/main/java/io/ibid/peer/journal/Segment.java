@@ -14,6 +14,9 @@ final class Segment {
     /** What the system writes whole; behind the end of a write it would first have to read the rest from the disk. */
     static final int PAGE_BYTES = 4 << 10;
 
+    /** The journal leaves this much of the disk free, for the small files that an fsync updates. */
+    private static final int HEADROOM_BYTES = 64 << 10;
+
     private static final int AHEAD_BYTES_MIN = 64 << 10;
     private static final byte[] ZEROS = new byte[AHEAD_BYTES_MIN];
 
@@ -53,14 +56,45 @@ final class Segment {
         return DiskThreshold.JOURNAL_OVERSIZE_FACTOR.isExceededBy(Math.ceilDiv(filled, bytesMax));
     }
 
-    /** Goes back to its beginning. */
-    void reuse() {
-        used = 0;
+    /** The offset of the next write. */
+    long used() {
+        return used;
+    }
+
+    /** Goes back to the beginning to reuse the file, or to the offset of a failed write. */
+    void rewind(long offset) {
+        used = offset;
+    }
+
+    /** How many more bytes can be written without extending the file. */
+    long room() {
+        return filled - used;
+    }
+
+    /** Allocates room for so many more bytes. A full file is about to be replaced by the next, so then the disk is only checked. */
+    void reserve(long bytes) throws IOException {
+        if (bytes <= room()) {
+            return;
+        }
+        long neededBytes = bytes - room() + HEADROOM_BYTES;
+        long freeBytes = folder.freeBytes();
+        if (freeBytes < neededBytes) {
+            throw new IOException(
+                    "no space left: " + neededBytes + " bytes are needed, and " + freeBytes + " are free");
+        }
+        if (!isFull()) {
+            fill(pageEnd(used + bytes));
+            fillAhead();
+        }
+    }
+
+    private static long pageEnd(long offset) {
+        return Math.ceilDiv(offset, PAGE_BYTES) * PAGE_BYTES;
     }
 
     /** Appends blocks; {@code blocks} has room for a page behind them. */
     void write(byte[] blocks, int length) throws IOException {
-        long end = Math.ceilDiv(used + length, PAGE_BYTES) * (long) PAGE_BYTES;
+        long end = pageEnd(used + length);
         int whole = Math.toIntExact(end - used);
         Arrays.fill(blocks, length, whole, (byte) 0);
         sheet.write(used, blocks, whole);
@@ -73,16 +107,20 @@ final class Segment {
 
     private void fillAhead() {
         long step = DiskThreshold.JOURNAL_PREALLOCATION_BYTES.cap(Math.max(3 * filled, AHEAD_BYTES_MIN));
-        long end = Math.min(filled + step, bytesMax) / PAGE_BYTES * PAGE_BYTES;
+        long spareBytes = Math.min(step, folder.freeBytes() - HEADROOM_BYTES);
         try {
-            for (long at = filled; at < end; at += ZEROS.length) {
-                int length = (int) Math.min(ZEROS.length, end - at);
-                sheet.write(at, ZEROS, length);
-                filled = at + length;
-            }
+            fill(Math.min(filled + spareBytes, bytesMax) / PAGE_BYTES * PAGE_BYTES);
         } catch (IOException noRoom) {
-            // Only speed is lost. When there is no room for the next entries either, their own write says so.
+            // Only speed is lost. When there is no room for the next entries either, their own reservation fails.
             return;
+        }
+    }
+
+    private void fill(long end) throws IOException {
+        for (long at = filled; at < end; at += ZEROS.length) {
+            int length = (int) Math.min(ZEROS.length, end - at);
+            sheet.write(at, ZEROS, length);
+            filled = at + length;
         }
     }
 

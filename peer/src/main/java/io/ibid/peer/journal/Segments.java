@@ -33,16 +33,24 @@ final class Segments {
      * @param isAllDurable whether everything before it is on disk, so that another file may be begun
      */
     Segment at(long position, boolean isAllDurable) throws IOException {
-        Segment segment = current;
-        if (segment == null) {
-            segment = make();
-        } else if (segment.isFull() && isAllDurable) {
-            segment.behind = position;
-            full.add(segment);
-            segment = next();
+        Segment segment = current();
+        if (!segment.isFull() || !isAllDurable) {
+            return segment;
         }
+        segment.behind = position;
+        full.add(segment);
+        current = null; // if the next file cannot be had, a later call makes a new one
+        segment = next();
         current = segment;
         return segment;
+    }
+
+    /** The file that was written last, or a new one. */
+    Segment current() throws IOException {
+        if (current == null) {
+            current = make();
+        }
+        return current;
     }
 
     private Segment next() throws IOException {
@@ -53,25 +61,17 @@ final class Segments {
         if (home.settled() < oldest.behind) {
             return make();
         }
-        full.removeFirst();
         if (oldest.isOversized()) {
             home.lengths().forget(List.of(oldest.name()));
-            oldest.delete();
+            full.removeFirst().delete();
             return make();
         }
-        oldest.reuse();
-        return oldest;
+        oldest.rewind(0);
+        return full.removeFirst();
     }
 
     private Segment make() throws IOException {
         return new Segment(folder, "journal-" + ++made + ".wal", fileBytes);
-    }
-
-    /** Returns once everything that was written is on disk. */
-    void force() throws IOException {
-        if (current != null) {
-            home.lengths().note(current.name(), current.force());
-        }
     }
 
     /** Closes the files; with that, a new beginning can be made. */

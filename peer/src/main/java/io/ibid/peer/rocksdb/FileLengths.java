@@ -37,6 +37,8 @@ final class FileLengths implements Journal.Lengths {
     private final SortedMap<String, Long> journal = new TreeMap<>();
     private String manifest = "";
     private long manifestBytes;
+    /** Whether the last write has failed, so that the file may differ from these fields. */
+    private boolean isStale;
 
     FileLengths(Path directory) {
         this.directory = directory;
@@ -104,15 +106,15 @@ final class FileLengths implements Journal.Lengths {
 
     @Override
     public synchronized void note(String file, long length) throws IOException {
-        if (length > journal.getOrDefault(file, 0L)) {
-            journal.put(file, length);
+        if (length > journal.getOrDefault(file, 0L) || isStale) {
+            journal.merge(file, length, Math::max);
             write();
         }
     }
 
     @Override
     public synchronized void forget(Collection<String> files) throws IOException {
-        if (journal.keySet().removeAll(files)) {
+        if (journal.keySet().removeAll(files) || isStale) {
             write();
         }
     }
@@ -123,13 +125,16 @@ final class FileLengths implements Journal.Lengths {
         journal.forEach((name, length) -> lines.append(line(name, length)));
         byte[] text = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
         Path file = directory.resolve(FILE);
-        if (text.length <= SECTOR_BYTES && Files.exists(file) && Files.size(file) == text.length) {
+        boolean wasStale = isStale;
+        isStale = true;
+        if (!wasStale && text.length <= SECTOR_BYTES && Files.exists(file) && Files.size(file) == text.length) {
             try (RandomAccessFile synced = new RandomAccessFile(file.toFile(), "rwd")) {
                 synced.write(text);
             }
         } else {
             DurableFile.write(file, text, false);
         }
+        isStale = false;
     }
 
     private static String line(String name, long length) {

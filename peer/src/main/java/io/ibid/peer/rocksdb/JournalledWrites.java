@@ -11,7 +11,6 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * Writes each batch to the journal and to RocksDB, whose own log is off.
@@ -22,9 +21,12 @@ import org.rocksdb.WriteOptions;
  */
 final class JournalledWrites implements Writes, Journal.Home {
 
+    /** Writes resume once the journal can take this much, so that a disk with a few free bytes still counts as full. */
+    private static final int RESUME_BYTES = 128 << 10;
+
     private final Path directory;
     private final RocksDB database;
-    private final WriteOptions unlogged;
+    private final MemtableWrites unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
     private final FileLengths lengths;
@@ -55,7 +57,13 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** For one thread at a time, or else the journal and RocksDB would disagree about the order. */
     @Override
     public synchronized void write(byte[] batch) throws IOException {
-        apply(batch, journal.append(batch));
+        journal.append(batch, position -> apply(batch, position));
+    }
+
+    @Override
+    public void resume() throws IOException {
+        sync();
+        journal.reserve(RESUME_BYTES);
     }
 
     private void apply(byte[] entry, long position) {
@@ -63,15 +71,22 @@ final class JournalledWrites implements Writes, Journal.Home {
             writes.put(
                     Reserved.POSITION,
                     ByteBuffer.allocate(Long.BYTES).putLong(position).array());
-            database.write(unlogged, writes);
+            unlogged.write(database, writes);
         } catch (RocksDBException cause) {
             throw Failures.of(directory, "write to", cause);
         }
     }
 
+    /** After a failed fsync only the memtable is known to have every batch, so a new SST file takes the journal's place. */
     @Override
     public void sync() throws IOException {
-        journal.sync();
+        if (!journal.isSuspect()) {
+            journal.sync();
+        } else if (Flushes.haveRoom(directory, database)) {
+            checkpoint();
+        } else {
+            throw new IOException("no space left for the SST file that must replace the journal after a failed fsync");
+        }
     }
 
     @Override
@@ -118,6 +133,9 @@ final class JournalledWrites implements Writes, Journal.Home {
     @Override
     public synchronized void checkpoint() throws IOException {
         if (journal.next() != checkpointed) {
+            if (!journal.isSuspect()) {
+                journal.sync(); // if the flush fails, later entries must begin at the position that it records
+            }
             settleAll();
             checkpointed = journal.next();
         }

@@ -71,11 +71,13 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    void written(int bytes) {
+    /** Called before each write, which fails if this throws. */
+    void beforeWrite(int bytes) {
         long total = writtenBytes.addAndGet(bytes);
         if (DiskThreshold.MEMTABLE_REMOVAL_CHECK_BYTES.isReachedBy(total - countedAt)) {
             countedAt = total;
-            if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(property("rocksdb.num-deletes-active-mem-table"))) {
+            if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(property("rocksdb.num-deletes-active-mem-table"))
+                    && Flushes.haveRoom(directory, database)) {
                 flushInBackground();
             }
         }
@@ -119,6 +121,10 @@ final class Reclaimer implements AutoCloseable {
 
     private void reclaim() {
         try {
+            if (!Flushes.haveRoom(directory, database)) {
+                LOG.debug("The disk is too full to reclaim space in the store {}", directory);
+                return;
+            }
             if (isWorthReclaiming(journalBytes.getAsLong())) {
                 checkpoint.run();
             }

@@ -19,8 +19,8 @@ import org.rocksdb.RocksDBException;
  * A durable storage: one RocksDB with one column family in a directory of its own, and a journal beside it.
  *
  * <p>{@link #write} waits for no disk, {@link #sync} for everything written before it, so that one
- * disk sync can carry many batches. After a failed write or sync nobody knows what the disk holds, so the storage refuses to write until it
- * is opened again; reads go on. Thread-safe.
+ * disk sync can carry many batches. After a failure, each write first checks whether the cause is gone; reads go on. RocksDB itself recovers
+ * from a flush or compaction that found the disk full, but from no other error. Thread-safe.
  */
 public final class RocksStorage implements Storage {
 
@@ -37,7 +37,12 @@ public final class RocksStorage implements Storage {
     private final Reclaimer reclaimer;
     private final Gate gate;
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable IbidException failure;
+
+    /** Whether something has failed since the last successful write. */
+    private volatile boolean hasFailed;
+
+    /** An unexpected error, after which the journal and RocksDB may disagree. Never reset. */
+    private volatile @Nullable Throwable defect;
 
     /**
      * Opens the storage in {@code directory}, creating both if needed. What a crash left in the journal is replayed.
@@ -124,8 +129,12 @@ public final class RocksStorage implements Storage {
     public void write(Batch batch) {
         byte[] form = BatchForm.of(batch);
         change(() -> {
+            if (hasFailed) {
+                writes.resume();
+                hasFailed = false;
+            }
+            reclaimer.beforeWrite(form.length);
             writes.write(form);
-            reclaimer.written(form.length);
         });
     }
 
@@ -158,14 +167,14 @@ public final class RocksStorage implements Storage {
         try {
             work.run();
         } catch (IOException cause) {
-            IbidException refusal = Failures.of(directory, "write to", cause);
-            failure = refusal;
-            throw refusal;
+            hasFailed = true;
+            throw Failures.of(directory, "write to", cause);
         } catch (IbidException cause) {
-            failure = cause;
+            hasFailed = true;
             throw cause;
-        } catch (RuntimeException | Error cause) { // the journal may have what RocksDB has not
-            failure = new IbidException(ErrorCode.STORE_BACKEND, "cannot write to the store: " + cause, cause);
+        } catch (RuntimeException | Error cause) {
+            hasFailed = true;
+            defect = cause;
             throw cause;
         }
     }
@@ -196,7 +205,7 @@ public final class RocksStorage implements Storage {
                 database;
                 writes;
                 reclaimer) {
-            if (failure == null && lifetime == Lifetime.DURABLE) {
+            if (!hasFailed && lifetime == Lifetime.DURABLE) {
                 writes.checkpoint();
                 reclaimer.finish();
             }
@@ -222,12 +231,12 @@ public final class RocksStorage implements Storage {
     }
 
     private void checkWritable() {
-        IbidException earlier = failure;
+        Throwable earlier = defect;
         if (earlier != null) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
                     "the store " + directory + " rejects writes until it is reopened, because an earlier write failed: "
-                            + earlier.getMessage(),
+                            + earlier,
                     earlier);
         }
     }

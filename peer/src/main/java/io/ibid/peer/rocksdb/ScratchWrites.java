@@ -11,11 +11,15 @@ record ScratchWrites(Path directory, RocksDB database, Settings settings) implem
     @Override
     public void write(byte[] batch) {
         try (WriteBatch writes = new WriteBatch(batch)) {
-            database.write(settings.unlogged, writes);
+            settings.unlogged.write(database, writes);
         } catch (RocksDBException cause) {
             throw Failures.of(directory, "write to", cause);
         }
     }
+
+    /** RocksDB rejects writes for as long as it must. */
+    @Override
+    public void resume() {}
 
     @Override
     public void sync() {}

@@ -11,7 +11,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
-import org.rocksdb.WriteOptions;
 
 /**
  * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices: docs/decisions/rocksdb.md.
@@ -41,7 +40,7 @@ final class Settings implements AutoCloseable {
     final long journalFileBytes;
 
     /** Durability is the business of the journal. */
-    final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    final MemtableWrites unlogged = new MemtableWrites();
 
     Settings(Profile profile) {
         long memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
@@ -55,7 +54,7 @@ final class Settings implements AutoCloseable {
                 .setParanoidChecks(true)
                 // What is worth keeping is flushed before; the rest is in the journal, or nobody misses it.
                 .setAvoidFlushDuringShutdown(true)
-                // A writer is told of a full disk, instead of waiting until there is room again.
+                // RocksDB resumes by itself after a full disk, but must not repeat what failed otherwise.
                 .setMaxBgErrorResumeCount(0)
                 .setWriteBufferSize(memtableBytes)
                 // Most looks before an INSERT end here.

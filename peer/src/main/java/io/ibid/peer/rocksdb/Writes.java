@@ -6,8 +6,15 @@ import java.io.IOException;
 /** How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe. */
 interface Writes extends Closeable {
 
-    /** @param batch in RocksDB's form */
+    /**
+     * Has no effect if it throws.
+     *
+     * @param batch in RocksDB's form
+     */
     void write(byte[] batch) throws IOException;
+
+    /** Called before the first write after a failure. Throws while the cause lasts. */
+    void resume() throws IOException;
 
     void sync() throws IOException;
 

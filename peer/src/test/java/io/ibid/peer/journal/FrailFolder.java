@@ -27,6 +27,9 @@ final class FrailFolder implements Folder {
     @Nullable
     Error sudden;
 
+    /** Whether the next fsync of a file fails. As on Linux, its sectors then count as clean although they are not on disk. */
+    boolean failsFsync;
+
     FrailFolder(Random random) {
         this.random = random;
     }
@@ -79,6 +82,7 @@ final class FrailFolder implements Folder {
         files.putAll(left);
         listed = left;
         room = Long.MAX_VALUE;
+        failsFsync = false;
     }
 
     Content content(String name) {
@@ -98,6 +102,12 @@ final class FrailFolder implements Folder {
     @Override
     public void force() {
         listed = new TreeMap<>(files);
+    }
+
+    /** It claims room that it may not have, as a disk with quotas does. */
+    @Override
+    public long freeBytes() {
+        return Long.MAX_VALUE;
     }
 
     @Override
@@ -135,7 +145,12 @@ final class FrailFolder implements Folder {
             }
 
             @Override
-            public void force() {
+            public void force() throws IOException {
+                if (failsFsync) {
+                    failsFsync = false;
+                    content.now = Arrays.copyOf(content.certain, content.now.length);
+                    throw new IOException("input/output error");
+                }
                 content.force();
             }
 

@@ -64,7 +64,7 @@ class JournalTest {
             if (random.nextInt(4) == 0) {
                 folder.room = random.nextInt(50_000);
             }
-            synced = Math.max(synced, work(notebook, random));
+            synced = Math.max(synced, work(notebook, folder, random));
             if (random.nextInt(4) == 0 && folder.room > 1 << 20) {
                 notebook.settleAll();
                 synced = notebook.size();
@@ -75,11 +75,12 @@ class JournalTest {
         }
     }
 
-    /** Returns how many entries are certain to survive. */
-    private static int work(Notebook notebook, Random random) {
+    /** Returns how many entries are certain to survive. The disk fills up, fails to fsync and gets room again. */
+    private static int work(Notebook notebook, FrailFolder folder, Random random) throws IOException {
         int synced = 0;
-        try {
-            for (int steps = random.nextInt(60); steps > 0; steps--) {
+        for (int steps = random.nextInt(60); steps > 0; steps--) {
+            folder.failsFsync |= random.nextInt(100) == 0;
+            try {
                 if (random.nextInt(12) == 0) {
                     notebook.settleSome(random);
                 } else if (random.nextInt(3) == 0) {
@@ -88,19 +89,39 @@ class JournalTest {
                 } else {
                     notebook.write(random);
                 }
+            } catch (IOException failed) {
+                if (random.nextBoolean()) {
+                    folder.room = random.nextInt(50_000);
+                }
+                if (notebook.journal.isSuspect() && random.nextBoolean()) {
+                    notebook.settleAll();
+                    synced = notebook.size();
+                }
             }
-        } catch (IOException noRoom) {
-            assertThatThrownBy(() -> {
-                        notebook.journal.append(new byte[1]);
-                        notebook.journal.sync();
-                    })
-                    .hasMessageContaining("an earlier write failed: no room");
         }
         return synced;
     }
 
     @Test
-    void after_an_error_of_the_machine_nothing_is_acknowledged_any_more() throws IOException {
+    void a_full_disk_rejects_the_entry_and_keeps_the_earlier_ones() throws IOException {
+        FrailFolder folder = new FrailFolder(new Random(1));
+        Notebook notebook = new Notebook(folder, 1 << 20);
+        notebook.open();
+        notebook.journal.append(new byte[100], position -> {});
+        folder.room = 10_000;
+        assertThatThrownBy(() -> notebook.journal.append(new byte[200_000], position -> {
+                    throw new AssertionError("an entry without room was accepted");
+                }))
+                .hasMessage("no room");
+        folder.room = Long.MAX_VALUE;
+        notebook.journal.append(new byte[100], position -> {});
+        notebook.journal.sync();
+        folder.losePower();
+        assertThat(entriesIn(folder)).isEqualTo(2);
+    }
+
+    @Test
+    void a_failed_write_is_repeated_by_the_next_sync() throws IOException {
         FrailFolder folder = new FrailFolder(new Random(1));
         Notebook notebook = new Notebook(folder, 64 << 10);
         notebook.open();
@@ -108,10 +129,29 @@ class JournalTest {
         Error error = new OutOfMemoryError("of the test");
         folder.sudden = error;
         assertThatThrownBy(notebook.journal::sync).isSameAs(error);
-        for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(notebook.journal::sync).hasMessage("an earlier write failed: of the test");
-            notebook.write(new Random(1));
-        }
+        notebook.journal.sync();
+        folder.losePower();
+        assertThat(entriesIn(folder)).isEqualTo(1);
+    }
+
+    @Test
+    void a_failed_fsync_is_never_repeated() throws IOException {
+        FrailFolder folder = new FrailFolder(new Random(1));
+        Notebook notebook = new Notebook(folder, 64 << 10);
+        notebook.open();
+        notebook.write(new Random(1));
+        folder.failsFsync = true;
+        assertThatThrownBy(notebook.journal::sync).hasMessage("input/output error");
+        assertThatThrownBy(notebook.journal::sync).hasMessage("an earlier fsync failed: input/output error");
+        assertThatThrownBy(() -> notebook.write(new Random(1))).hasMessageContaining("an earlier fsync failed");
+
+        notebook.settleAll();
+        notebook.write(new Random(1));
+        notebook.journal.sync();
+        notebook.forget();
+        folder.losePower();
+        notebook.open();
+        assertThat(notebook.size()).isEqualTo(2);
     }
 
     @Test
@@ -182,7 +222,7 @@ class JournalTest {
         Notebook notebook = new Notebook(folder, fileBytes);
         notebook.open();
         for (int i = 0; i < count; i++) {
-            notebook.journal.append(new byte[] {0, 0, 0, (byte) i, 1, 2, 3});
+            notebook.journal.append(new byte[] {0, 0, 0, (byte) i, 1, 2, 3}, position -> {});
             notebook.journal.sync();
         }
         assertThat(notebook.journal.syncs()).isEqualTo(count);
@@ -223,7 +263,7 @@ class JournalTest {
                 for (int round = 0; round < 50; round++) {
                     Thread.currentThread().interrupt();
                     try {
-                        notebook.journal.append(new byte[500]);
+                        notebook.journal.append(new byte[500], position -> {});
                         notebook.journal.sync();
                     } catch (IOException e) {
                         throw new AssertionError(e);

@@ -47,7 +47,7 @@ final class Notebook implements Journal.Home, Journal.Lengths {
         byte[] entry = new byte[4 + random.nextInt(most)];
         random.nextBytes(entry);
         ByteBuffer.wrap(entry).putInt(number);
-        note(number, journal.append(entry));
+        journal.append(entry, position -> note(number, position));
     }
 
     /** Some of the entries get to the safe place, as it happens now and then. */

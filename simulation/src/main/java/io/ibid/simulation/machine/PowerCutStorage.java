@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * the unsynced batches, and which one is drawn from the seed; none and all are drawn most often, because they break the most programs.
  * A crash of the process alone loses nothing: the operating system still holds what was written.
  *
- * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until reopened, as
- * {@link Storage} demands, and how much of the unsynced batches was kept is up to the seed, as after a power cut. Thread-safe.
+ * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until {@link #repair} or
+ * a reopening. How much of the unsynced batches a reopening finds is up to the seed, as after a power cut. Thread-safe.
  */
 public final class PowerCutStorage implements Storage {
 
@@ -54,6 +54,9 @@ public final class PowerCutStorage implements Storage {
 
     private @Nullable Fault armed;
     private @Nullable String refusal;
+    /** Whether the last unsynced state is that of a failed write. */
+    private boolean hasFailedBatch;
+
     private boolean gone;
 
     /** An empty disk. */
@@ -107,12 +110,22 @@ public final class PowerCutStorage implements Storage {
         armed = fault;
     }
 
+    /** The cause of a failure is gone, as when space is freed. A failed write has had no effect, and the next sync saves the other batches. */
+    public synchronized void repair() {
+        if (hasFailedBatch) {
+            unsynced.removeLast();
+            hasFailedBatch = false;
+        }
+        armed = null;
+        refusal = null;
+    }
+
     /** How many batches a power cut could take back. */
     public synchronized int unsyncedBatches() {
         return unsynced.size();
     }
 
-    /** True once a write or sync failed, until reopened. */
+    /** True once a write or sync failed, until repaired or reopened. */
     public synchronized boolean isRefusing() {
         return refusal != null;
     }
@@ -135,6 +148,7 @@ public final class PowerCutStorage implements Storage {
             MemoryStorage version = head.fork();
             version.write(batch);
             unsynced.add(version);
+            hasFailedBatch = true;
             throw fail("input/output error while writing");
         }
         head.write(batch);
@@ -216,8 +230,7 @@ public final class PowerCutStorage implements Storage {
     private void checkWritable() {
         if (refusal != null) {
             throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    "the simulated disk takes no writes until it is opened again, because one failed: " + refusal);
+                    ErrorCode.STORE_BACKEND, "the simulated disk takes no writes, because one failed: " + refusal);
         }
     }
 }

@@ -82,12 +82,16 @@ public final class Parts {
         }
     }
 
-    /** Makes the change happen: not yet durable when this returns, but certain. */
-    public void apply(Batch last) {
+    /** Writes the entry by which the change happens. {@link #finish} follows. */
+    public void decide(Batch last) {
         putDown(last);
         Batch begin = new Batch();
         begin.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
         storage.write(begin);
+    }
+
+    /** Applies the parts: not yet durable when this returns, but certain. After a failure, another call continues. */
+    public void finish() {
         storage.sync();
         try {
             goOn(storage, this::isFull);
@@ -101,7 +105,7 @@ public final class Parts {
         }
     }
 
-    /** Removes the parts of a change that has failed. If the storage refuses that too, the next opening removes them. */
+    /** Removes the parts of a change that has failed. If the storage refuses that too, {@link #recover} removes them. */
     public void discard(Throwable cause) {
         if (!isEmpty()) {
             try {

@@ -70,7 +70,21 @@ record ReceiveContext(
 
     /** Continues in an event of the session once all writes that were submitted so far are durable and published. */
     void afterPendingWrites(Runnable then) {
-        submit(head -> Change.NOTHING, 0, ignored -> session.event(then));
+        submit(
+                head -> Change.NOTHING,
+                0,
+                decided -> session.event(() -> {
+                    if (decided instanceof Decided.Failed) { // unconfirmed writes may still be published
+                        retryLater(() -> afterPendingWrites(then));
+                    } else {
+                        then.run();
+                    }
+                }));
+    }
+
+    /** Repeats a write that the storage has rejected, unless the session ends first. */
+    void retryLater(Runnable write) {
+        host.env().timers().after(StorageRetry.DELAY_MS, () -> session.event(write));
     }
 
     /**

@@ -397,7 +397,7 @@ public final class Receiver {
                 .fail(
                         FaultCode.BUSY,
                         "the scratch storage cannot be written: " + failure.getMessage(),
-                        registry.storageBackoff().nextDelayMs());
+                        StorageRetry.DELAY_MS);
         // What this session has left behind lacks the entries of the failed write.
         registry.interrupted().discardAll();
     }

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Env;
-import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
@@ -27,7 +26,6 @@ public final class ReceiverRegistry {
     private final StagingStorage staging;
     private final InterruptedTransfers interrupted;
     private final ProgressiveSync progressiveSync;
-    private final StorageBackoff storageBackoff;
     private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
 
     /** By sender. There is mostly one session, and two while a link is half open. */
@@ -41,10 +39,8 @@ public final class ReceiverRegistry {
     public ReceiverRegistry(Env env, SyncConfig config, TokenCache tokens, ProgressiveSync progressiveSync) {
         this.tokens = tokens;
         this.progressiveSync = progressiveSync;
-        this.staging = new StagingStorage(
-                env.scratch(), env.offload(), config, env.memory().of(MemoryUse.SYNC_STAGING));
+        this.staging = new StagingStorage(env, config);
         this.interrupted = new InterruptedTransfers(env.timers());
-        this.storageBackoff = new StorageBackoff(env.clock());
     }
 
     /** At startup: loads the stored resume tokens, and continues the progressive sync that one of them may record. */
@@ -163,10 +159,6 @@ public final class ReceiverRegistry {
 
     StagingStorage staging() {
         return staging;
-    }
-
-    StorageBackoff storageBackoff() {
-        return storageBackoff;
     }
 
     LazyPush.Group lazyPushGroup() {

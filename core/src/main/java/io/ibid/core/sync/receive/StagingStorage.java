@@ -1,7 +1,10 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
+import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class StagingStorage {
     private final Storage scratch;
     private final Offload offload;
+    private final Timers timers;
     private final MemoryAccount memory;
     private final long sessionBytesMax;
     private final StagingQuota quota;
@@ -30,10 +34,11 @@ final class StagingStorage {
 
     private record Write(Batch batch, Consumer<@Nullable Throwable> done) {}
 
-    StagingStorage(Storage scratch, Offload offload, SyncConfig config, MemoryAccount memory) {
-        this.scratch = scratch;
-        this.offload = offload;
-        this.memory = memory;
+    StagingStorage(Env env, SyncConfig config) {
+        this.scratch = env.scratch();
+        this.offload = env.offload();
+        this.timers = env.timers();
+        this.memory = env.memory().of(MemoryUse.SYNC_STAGING);
         this.sessionBytesMax = config.stagedBytesInMemoryMax();
         this.quota = new StagingQuota(config.stagingBytesMax());
     }
@@ -65,12 +70,20 @@ final class StagingStorage {
         Write write = isWriting ? null : writes.poll();
         if (write != null) {
             isWriting = true;
-            offload.run(() -> scratch.write(write.batch), failure -> {
-                isWriting = false;
-                write.done.accept(failure);
-                startNextWrite();
-            });
+            attempt(write, 0);
         }
+    }
+
+    private void attempt(Write write, int failures) {
+        offload.run(() -> scratch.write(write.batch), failure -> {
+            if (failure != null && StorageRetry.isDue(failure, failures)) {
+                timers.after(StorageRetry.DELAY_MS, () -> attempt(write, failures + 1));
+                return;
+            }
+            isWriting = false;
+            write.done.accept(failure);
+            startNextWrite();
+        });
     }
 
     Allowance newAllowance() {

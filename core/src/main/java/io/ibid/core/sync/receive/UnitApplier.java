@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * RECEIVING --CUT--&gt; SEALED --&gt; COMMITTING --&gt; DURABLE ------ACK--&gt; RECEIVING
  *                                          --&gt; MISSING_BASE --NEED-&gt; RECEIVING
- *                                          --&gt; FAILED
+ *                                          --&gt; FAILED -----------&gt; COMMITTING
  * </pre>
  *
  * Loop only.
@@ -40,7 +40,7 @@ final class UnitApplier {
         DURABLE,
         /** Deltas build on versions that we lack. Under {@link LazyPush} the unit waits here for another peer to bring them. */
         MISSING_BASE,
-        /** The storage has failed, which ends the session. */
+        /** The storage has rejected the unit. It is {@linkplain StorageRetry written again}, or the session ends. */
         FAILED;
 
         @Override
@@ -51,7 +51,7 @@ final class UnitApplier {
                 case COMMITTING -> next == DURABLE || next == MISSING_BASE || next == FAILED;
                 case DURABLE -> next == RECEIVING;
                 case MISSING_BASE -> next == RECEIVING || next == COMMITTING;
-                case FAILED -> false;
+                case FAILED -> next == COMMITTING;
             };
         }
 
@@ -74,6 +74,9 @@ final class UnitApplier {
 
     /** The unanswered CUT; null exactly in {@link Phase#RECEIVING}. */
     private Message.@Nullable Cut pendingCut;
+
+    /** How often the storage has rejected the unit. */
+    private int failures;
 
     UnitApplier(
             ReceiveContext context,
@@ -182,10 +185,8 @@ final class UnitApplier {
     }
 
     private void respond(Message.Cut cut, ResumeToken token, Decided decided) {
-        StorageBackoff backoff = context.registry().storageBackoff();
         switch (decided) {
             case Decided.Committed committed -> {
-                backoff.reset();
                 tokens.advanceSaved(token);
                 acknowledge(cut, false);
             }
@@ -198,12 +199,17 @@ final class UnitApplier {
                     sendNeed(need);
                 }
             }
+            case Decided.Failed(Throwable cause)
+            when StorageRetry.isDue(cause, failures) -> {
+                failures++;
+                context.retryLater(this::commit);
+            }
             case Decided.Failed(Throwable cause) ->
                 context.session()
                         .fail(
                                 FaultCode.BUSY,
                                 "the unit up to commit " + cut.commit() + " cannot be applied: " + cause.getMessage(),
-                                backoff.nextDelayMs());
+                                StorageRetry.DELAY_MS);
         }
     }
 
@@ -240,6 +246,7 @@ final class UnitApplier {
         }
         phase = phase.transitionTo(Phase.RECEIVING, this);
         pendingCut = null;
+        failures = 0;
     }
 
     /** While the writer is busy the unit stays; whoever has submitted the write discards it afterwards. */

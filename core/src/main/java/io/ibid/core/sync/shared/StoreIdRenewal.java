@@ -38,6 +38,7 @@ public final class StoreIdRenewal {
         log.error("This store was restored or copied ({}). It gets a new store id and keeps its documents", evidence);
         writer.submit(Head::renewal, decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
+                notBeforeMs = Long.MIN_VALUE; // the next proof tries again
                 log.warn("Cannot write the new store id, so the store keeps its old one: {}", cause.getMessage());
             } else {
                 onRenewed.run();

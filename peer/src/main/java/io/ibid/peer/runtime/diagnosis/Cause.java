@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /** Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public: docs/mesh.md lists them. */
 public enum Cause {
-    STORAGE_FAILED("Free disk space or repair the disk, then restart the peer."),
+    STORAGE_FAILED(
+            "Free disk space; writes and sync then resume by themselves. If the disk is damaged, repair it and restart the peer."),
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
     NO_TRANSPORT(
             "Turn on discovery with --lan, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),

@@ -65,9 +65,11 @@ public final class SyncDiagnosis implements SystemCollection {
     }
 
     private List<Finding> findings() {
-        if (database.writer().isReadOnly()) {
+        Throwable failure = database.writer().readOnlyCause();
+        if (failure != null) {
             return List.of(new Finding(
-                    Cause.STORAGE_FAILED, "The storage of this peer has failed, so it accepts no changes."));
+                    Cause.STORAGE_FAILED,
+                    "The storage of this peer has failed, so it accepts no changes (" + failure.getMessage() + ")."));
         }
         SyncFacts state = sync.facts();
         if (state == null) {

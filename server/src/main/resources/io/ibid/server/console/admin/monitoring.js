@@ -88,7 +88,7 @@ function Dashboard({ latest: { values }, points, seconds }) {
   }, [points]);
   return html`
     ${values.read_only > 0 &&
-    html`<${Notice} tone="danger" title="This database is read-only">Its storage has failed, for example on a full disk. Remove the cause and restart.<//>`}
+    html`<${Notice} tone="danger" title="This database is read-only">Its storage has failed, for example on a full disk. Writes resume when space is freed.<//>`}
     <div class="stats">
       <${Stat} label="Connected devices" value=${formatCount(values.sync_sessions)} detail="${formatCount(values.sync_unacknowledged_documents)} changes in flight" />
       <${Stat} label="Statements run" value=${formatCount(values.statements_total)} detail="${formatCount(values.statements_failed_total)} failed" />

@@ -1,0 +1,86 @@
+package io.ibid.core.database;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Whether a database rejects writes, and why. A failure of the disk is temporary, and ends when the storage accepts a write again. Any other
+ * cause, such as damaged data or a broken invariant, lasts until the database is opened again. Thread-safe.
+ */
+final class ReadOnlyMode {
+    private static final Logger LOG = Logs.of(WritePath.class);
+
+    private final AtomicReference<@Nullable Throwable> cause = new AtomicReference<>();
+
+    static boolean mayRecoverFrom(Throwable failure) {
+        return failure instanceof IbidException e && e.code() == ErrorCode.STORE_BACKEND;
+    }
+
+    /** The error for a write that the store has accepted, but could not make durable. */
+    static IbidException unconfirmed(Throwable failure) {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                failure.getMessage() + "; the write is unconfirmed, and may take effect when the storage recovers",
+                failure);
+    }
+
+    /** Null while the database accepts writes. */
+    @Nullable
+    Throwable cause() {
+        return cause.get();
+    }
+
+    boolean isTemporary() {
+        Throwable current = cause.get();
+        return current != null && mayRecoverFrom(current);
+    }
+
+    /** A permanent cause is never replaced. */
+    void enter(Throwable failure) {
+        Throwable before = cause.getAndUpdate(known -> known == null || mayRecoverFrom(known) ? failure : known);
+        if (mayRecoverFrom(failure)) {
+            if (before == null) {
+                LOG.error(
+                        "The storage failed, so the database is read-only until the disk accepts writes again: {}",
+                        failure.getMessage());
+            }
+        } else if ((before == null || mayRecoverFrom(before)) && !endsTerm(failure)) {
+            LOG.error("The storage failed; the database is read-only until it is opened again", failure);
+        }
+    }
+
+    /** The storage has recovered, which ends a temporary cause. */
+    void leave() {
+        if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
+            LOG.info("The storage has recovered, and the database accepts writes again");
+        }
+    }
+
+    /** The error for a write that begins now; null while the database accepts writes. */
+    @Nullable
+    IbidException rejection() {
+        Throwable current = cause.get();
+        if (current == null) {
+            return null;
+        }
+        if (endsTerm(current)) {
+            return new IbidException(
+                    ErrorCode.CLUSTER_UNAVAILABLE, "This server no longer leads the database", current);
+        }
+        String remedy = mayRecoverFrom(current) ? "writes resume when the disk accepts them" : "open it again to write";
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                "The database is read-only since its storage failed (" + current.getMessage() + "); " + remedy,
+                current);
+    }
+
+    /** Whether a failure only means that this server has stopped leading a replicated database, which its replica reports. */
+    private static boolean endsTerm(Throwable failure) {
+        return failure instanceof IbidException e
+                && (e.code() == ErrorCode.CLUSTER_UNAVAILABLE || e.code() == ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
+    }
+}

@@ -1,0 +1,22 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.SyncThreshold;
+
+/**
+ * The rule for received changes that a full disk rejects. They are held and written again, so that the session goes on once there is space.
+ * If that takes long, the session ends, which tells the sender the cause.
+ */
+final class StorageRetry {
+    /** Between two attempts, and before the sender reconnects. */
+    static final long DELAY_MS = 2_000;
+
+    private StorageRetry() {}
+
+    static boolean isDue(Throwable failure, int earlierFailures) {
+        return failure instanceof IbidException e
+                && e.code() == ErrorCode.STORE_BACKEND
+                && !SyncThreshold.STORAGE_BACKOFF_MS.isReachedBy(earlierFailures * DELAY_MS);
+    }
+}
