@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -181,6 +182,53 @@ class ResumeTest extends SessionScene {
         lab.write(server, t -> Lab.insert(t, "cars", "theirs", "open", 1));
         writeBacklog(device);
         transferBacklogTo(server);
+    }
+
+    private void writeSmallDocuments(SimulatedPeer peer, String prefix, int count) {
+        for (int first = 0; first < count; first += 100) {
+            int from = first;
+            lab.write(
+                    peer,
+                    t -> IntStream.range(from, from + 100)
+                            .forEach(i -> Lab.insert(t, "cars", prefix + i, "text", text(100))));
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void many_small_documents_resume(boolean areEvicted) {
+        meetAndPart("SELECT * FROM `boats`");
+        writeSmallDocuments(device, "c", 8_000);
+        if (areEvicted) {
+            lab.write(device, t -> IntStream.range(0, 8_000).forEach(i -> Lab.evict(t, "cars", "c" + i)));
+        }
+        // Every RESUME names the evictions, which takes half of a session without compression.
+        transfer((areEvicted ? 2 : 1) * 8_000 * 120, () -> Lab.knows(server, "cars", "c7999"));
+    }
+
+    @Tag("slow")
+    @Test
+    void a_receiver_that_lacks_nearly_everything_does_not_reconcile() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "theirs", "open", 1));
+        writeSmallDocuments(device, "c", 8_000);
+        transfer(8_000 * 120, () -> Lab.knows(server, "cars", "c7999"));
+    }
+
+    @Tag("slow")
+    @Test
+    void a_reconciliation_that_outlasts_every_session_gives_way_to_a_plain_backfill() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of());
+        writeSmallDocuments(server, "s", 8_000);
+        writeSmallDocuments(device, "c", 8_000);
+        transfer(2 * 8_000 * 120, () -> Lab.knows(server, "cars", "c7999"));
     }
 
     @Test

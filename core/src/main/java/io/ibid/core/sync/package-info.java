@@ -28,8 +28,8 @@
  *       version that the receiver lacks, it applies nothing and answers NEED; the sender resends those documents and cuts again.
  * </ol>
  *
- * <p>Steps 3 to 5 repeat until the link breaks. The next session resumes from the token, and an interrupted backfill from its last
- * checkpoint.
+ * <p>Steps 3 to 5 repeat until the link breaks. The next session resumes from the token, and an interrupted transfer from
+ * what the receiver has staged.
  *
  * <h2>Example</h2>
  *

@@ -196,6 +196,8 @@ public enum SyncThreshold implements Threshold {
     RECONCILED_DOCUMENTS(Range.tunable(1 << 21, 4, 40)),
     /** A receiver that has this many documents more than eight times the sender's takes all without comparing. */
     RECONCILIATION_SURPLUS_DOCUMENTS(Range.tunable(1_000, 0, 4)),
+    /** The traffic of a reconciliation beyond which a receiver weighs it against taking all without comparing. */
+    RECONCILIATION_BYTES(Range.tunable(32 << 10, 10, 400)),
     /** Rounds after which a receiver gives up; a sender allows twice as many. */
     RECONCILIATION_ROUNDS(Range.tunable(32, 1, 3)),
     /** Differing documents that a receiver asks for by name; a sender allows a fifth more. */

@@ -56,6 +56,9 @@ public final class PeerProgress {
     /** The wall time of the last unit with content in a closed session; 0 for never. */
     private long lastReceivedMs;
 
+    /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
+    private int interruptedReconciliations;
+
     // ---- both directions
 
     private SetAside setAside = SetAside.NONE;
@@ -246,6 +249,14 @@ public final class PeerProgress {
 
     public void setLastReport(long report) {
         lastReport = report;
+    }
+
+    public int interruptedReconciliations() {
+        return interruptedReconciliations;
+    }
+
+    public void setInterruptedReconciliations(int sessions) {
+        interruptedReconciliations = sessions;
     }
 
     // ---- documents that do not sync

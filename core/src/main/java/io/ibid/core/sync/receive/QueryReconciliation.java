@@ -157,9 +157,14 @@ final class QueryReconciliation {
         });
     }
 
+    /** In place of {@link #start}: requests all that the query selects. */
+    void requestAll() {
+        requestAll(new ReconStep.Open(Fingerprint.EMPTY));
+    }
+
     private void open(ItemSet.@Nullable Builder items) {
         if (items == null) {
-            requestAll(new ReconStep.Open(Fingerprint.EMPTY));
+            requestAll();
             return;
         }
         Fingerprint own = items.fingerprint();

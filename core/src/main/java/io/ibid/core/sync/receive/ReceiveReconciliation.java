@@ -29,6 +29,9 @@ final class ReceiveReconciliation {
     /** With so many times more documents than the sender, receiving all of the sender's is cheaper than scanning our own. */
     private static final int OWN_PER_REMOTE_MAX = 8;
 
+    /** What the two peers exchange to find one document that we lack. */
+    private static final int BYTES_PER_DIFFERENCE = 35;
+
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
     private final SessionKey key;
@@ -41,6 +44,10 @@ final class ReceiveReconciliation {
 
     /** The sender's estimate in its latest RESUME_OK. */
     private long remoteDocuments;
+
+    private long remoteBytes;
+    /** The sessions in a row before this one that have ended during a reconciliation. */
+    private final int interruptions;
 
     /** The collections in which the sender may have purged tombstones; null for all collections. */
     private @Nullable Set<String> purgedCollections = Collections.emptySet();
@@ -60,6 +67,7 @@ final class ReceiveReconciliation {
         this.context = context;
         this.queries = queries;
         this.key = key;
+        this.interruptions = context.progress().interruptedReconciliations();
     }
 
     /** The sender may have purged tombstones of these collections since we last synced; an empty list means all. See {@link SurplusOffer}. */
@@ -78,6 +86,7 @@ final class ReceiveReconciliation {
         List<Long> wanted = ok.queries().stream().filter(queries::isWanted).toList();
         queue.addAll(wanted);
         remoteDocuments = ok.documents();
+        remoteBytes = ok.bytes();
         if (wanted.stream().anyMatch(this::isFiltered)) {
             pendingBarriers++;
             context.barrier(() -> {
@@ -156,17 +165,52 @@ final class ReceiveReconciliation {
         Selection selection = Selection.of(queries.query(id), snapshot);
         QueryReconciliation.Purpose purpose = purposeOf(id, selection);
         long own = selection.documents(snapshot);
-        boolean hasFarMore =
-                SyncThreshold.RECONCILIATION_SURPLUS_DOCUMENTS.isExceededBy(own - OWN_PER_REMOTE_MAX * remoteDocuments);
-        if (own == 0 || (hasFarMore && purpose == QueryReconciliation.Purpose.FIRST_SYNC)) {
+        if (own == 0 || (purpose == QueryReconciliation.Purpose.FIRST_SYNC && isCheaperWhole(selection, own))) {
             // An empty fingerprint asks for everything that the query selects.
             snapshot.close();
             context.session().send(new Message.Recon(id, new ReconStep.Open(Fingerprint.EMPTY)));
             leaveRound(id);
             return;
         }
+        if (purpose != QueryReconciliation.Purpose.ANTI_ENTROPY) {
+            context.progress().setInterruptedReconciliations(interruptions + 1);
+        }
         running = new QueryReconciliation(context, key, id, selection, purpose, this::onFinished);
-        running.start(snapshot, purpose == QueryReconciliation.Purpose.FIRST_SYNC ? null : copiesToName(selection));
+        if (purpose != QueryReconciliation.Purpose.ANTI_ENTROPY && outlastsSessions(own)) {
+            snapshot.close();
+            running.requestAll();
+        } else {
+            running.start(snapshot, purpose == QueryReconciliation.Purpose.FIRST_SYNC ? null : copiesToName(selection));
+        }
+    }
+
+    /** Whether receiving all that the query selects costs less than finding out what we lack. */
+    private boolean isCheaperWhole(Selection selection, long own) {
+        if (SyncThreshold.RECONCILIATION_SURPLUS_DOCUMENTS.isExceededBy(own - OWN_PER_REMOTE_MAX * remoteDocuments)) {
+            return true;
+        }
+        // The estimate ignores conditions. A small reconciliation is always worth a try, since the sets may be equal.
+        long savedBytes = selection.isFiltered() ? 0 : BYTES_PER_DIFFERENCE * (remoteDocuments - own);
+        return SyncThreshold.RECONCILIATION_BYTES.isExceededBy(savedBytes) && savedBytes > commonBytes(own);
+    }
+
+    /** A reconciliation does not resume, while a plain backfill does. So each interruption doubles the bytes that we accept to receive in vain. */
+    private boolean outlastsSessions(long own) {
+        return interruptions > 1
+                && SyncThreshold.RECONCILIATION_BYTES.value() << Math.min(interruptions, Integer.SIZE)
+                        > commonBytes(own);
+    }
+
+    /** The most that a plain backfill sends of what we have already. */
+    private long commonBytes(long own) {
+        return remoteDocuments == 0 ? 0 : Math.min(own, remoteDocuments) * (remoteBytes / remoteDocuments);
+    }
+
+    /** Changes have arrived on a backfill lane, so the sender has got our last message too. */
+    void onBackfillProgress() {
+        if (isIdle()) {
+            context.progress().setInterruptedReconciliations(0);
+        }
     }
 
     private QueryReconciliation.Purpose purposeOf(long id, Selection selection) {

@@ -286,6 +286,9 @@ public final class Receiver {
         ReceiveLane lane = lanes.get(chunk.lane(), "CHUNK");
         tokens.updateTags(chunk.tags());
         lane.stage(chunk, tokens.tags());
+        if (chunk.lane() != ReceiveLanes.LIVE) {
+            reconciliation.onBackfillProgress();
+        }
         progressive.applyNextBatch();
         flowControl.grantCredit();
     }
@@ -311,6 +314,9 @@ public final class Receiver {
         }
         requireReconciled(ReceiveLanes.LIVE);
         requireReconciled(cut.backfillLane());
+        if (cut.backfillLane() != ReceiveLanes.LIVE) {
+            reconciliation.onBackfillProgress();
+        }
         offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
         cutLeavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);

@@ -18,10 +18,10 @@
  * Only when the unit, and everything that it was compared with, is fsynced and published. That is the phase {@code DURABLE} of {@code
  * UnitApplier}, the only class that sends ACK.
  *
- * <h2>When a link breaks during a backfill</h2>
+ * <h2>When a link breaks during a transfer</h2>
  *
- * The staged segments and the sender's last checkpoint become an {@code InterruptedLane}, which the next session offers in its RESUME.
- * {@code CheckpointOffers} describes the steps, and the cases in which a backfill starts over.
+ * What the session has staged becomes an {@code InterruptedTransfer}. The next session offers the checkpoints of its lanes ({@code
+ * CheckpointOffers}), and the hashes of its segments ({@code ReusableSegments}).
  *
  * <h2>Beside that path</h2>
  *

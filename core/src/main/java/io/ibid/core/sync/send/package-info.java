@@ -22,12 +22,12 @@
  * A CUT of commit N promises that the remote peer, once it has applied the unit, has everything up to N for its complete subscriptions.
  * {@link SendPump#closeUnitIfReady} is the only way to a CUT, and lists the conditions.
  *
- * <h2>When the link breaks during a backfill</h2>
+ * <h2>When the link breaks during a transfer</h2>
  *
- * The sender drops its state ({@link Sender#close}). Before that, the backfill's CHUNKs have carried checkpoints ({@link
- * SendStream#checkpoint}). The remote peer keeps what it has staged, and offers the last checkpoint in its next RESUME. The next session's
- * sender continues from there ({@link Sender#resumeBackfills}) if the checkpoint is still valid ({@link Resumption#mayResumeBackfill})
- * and {@link Sender#canReportEvictions} holds. Otherwise the subscriptions start like new ones.
+ * The sender drops its state ({@link Sender#close}). Before that, each lane's CHUNKs have carried checkpoints ({@link
+ * SendStream#checkpoint}). The remote peer keeps what it has staged, and offers the last checkpoints in its next RESUME. The next session's
+ * scan continues from there if the checkpoint is still valid ({@link Sender#mayResume}). Whatever else the sender picks again, its {@link
+ * EntryBuffer} replaces by a reference if the {@link RemoteStaging} holds it.
  *
  * <h2>Documents that the scan does not find</h2>
  *
