@@ -28,7 +28,6 @@ public final class ShapingRelay implements AutoCloseable {
     private static final int PIECE_BYTES_MAX = 1_024;
     private static final int PIECES_PER_SECOND = 40;
 
-    private final int targetPort;
     private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService breaks = Executors.newSingleThreadScheduledExecutor();
@@ -36,6 +35,7 @@ public final class ShapingRelay implements AutoCloseable {
     private final Direction fromTarget = new Direction();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    private volatile int targetPort;
     private volatile Shape shape;
     private volatile boolean isSilent;
 
@@ -58,6 +58,11 @@ public final class ShapingRelay implements AutoCloseable {
     /** The bytes that have crossed so far, in both directions. */
     public long bytes() {
         return bytes.get();
+    }
+
+    /** Sets the target of later connections, such as a process that has started again. */
+    public void leadTo(int port) {
+        targetPort = port;
     }
 
     /** Changes the link, also for the open connections. The first break comes one period from now. */
