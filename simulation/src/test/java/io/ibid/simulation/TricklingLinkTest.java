@@ -20,9 +20,13 @@ class TricklingLinkTest extends SessionScene {
     private Route route;
 
     private void prepare(LinkProfile profile, long bytesPerSecond) {
+        prepare(profile, bytesPerSecond, 50);
+    }
+
+    private void prepare(LinkProfile profile, long bytesPerSecond, long delayMs) {
         server = lab.peer(true);
         device = lab.peer(false);
-        route = lab.network.add(new Route("route", server.address(), profile, bytesPerSecond, 50));
+        route = lab.network.add(new Route("route", server.address(), profile, bytesPerSecond, delayMs));
     }
 
     private void start(String... queries) {
@@ -68,6 +72,18 @@ class TricklingLinkTest extends SessionScene {
         lab.run(msAtFullSpeed * 5 / 4);
         assertThat(Lab.knows(device, "cars", "down19")).isTrue();
         assertOneSession();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50000, 20", "50000, 5", "20000, 50", "200000, 20"})
+    void one_large_document_fills_the_link(long bytesPerSecond, long delayMs) {
+        prepare(LinkProfile.WEBSOCKET, bytesPerSecond, delayMs);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "large", "text", "x".repeat((int) (5 * bytesPerSecond))));
+        device.start(List.of(route.address()), List.of(CARS));
+        lab.run(6_200);
+
+        assertThat(Lab.knows(device, "cars", "large")).isTrue();
     }
 
     @Test

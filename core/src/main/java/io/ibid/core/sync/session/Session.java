@@ -114,7 +114,7 @@ public final class Session implements Link.Handler, SessionContext {
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
         this.keepalive = new Keepalive(link, nowMs());
-        this.pacer = new Pacer(host.env().clock(), this::send);
+        this.pacer = new Pacer(host.env().clock(), this::sendProbe);
         event(() -> {
             send(handshake.hello());
             owner.sideChannels().forEach(channel -> out.addIntroduction(channel.introduction()));
@@ -398,6 +398,12 @@ public final class Session implements Link.Handler, SessionContext {
                 || out.size() >= profile().frameBytes()) {
             flush();
         }
+    }
+
+    /** A probe ends its frame. Otherwise its response would wait for the data behind it, and the link would idle meanwhile. */
+    private void sendProbe(Message probe) {
+        send(probe);
+        flush();
     }
 
     private void flush() {
