@@ -71,6 +71,14 @@ final class Lab {
         return slow(bytesPerSecond, Ablation.NONE);
     }
 
+    /** Likewise, and a session stages only so much in memory. */
+    static Lab slow(long bytesPerSecond, long stagedBytesInMemoryMax) {
+        return new Lab(
+                Ablation.NONE,
+                Machine.quick(stagedBytesInMemoryMax, 1 << 20, 256 << 20).slow(bytesPerSecond),
+                500);
+    }
+
     static Lab slow(long bytesPerSecond, Ablation ablation) {
         return new Lab(ablation, Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }

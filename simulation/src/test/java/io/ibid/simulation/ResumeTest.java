@@ -2,7 +2,13 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.HexFormat;
 import java.util.List;
@@ -275,6 +281,103 @@ class ResumeTest extends SessionScene {
         breakLink = () -> device.die(true);
         betweenSessions = () -> lab.start(device, List.of(server), CARS);
         transferBacklogTo(server);
+    }
+
+    @Test
+    void what_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
+        lab = Lab.slow(BYTES_PER_SECOND, 0);
+        meetAndPart(CARS);
+        String text = text(BACKLOG_BYTES / 2);
+        lab.write(device, t -> Lab.insert(t, "cars", "large", "text", text));
+        writeBacklog(device);
+        evictBacklog(device);
+        transfer(
+                BACKLOG_BYTES * 3 / 2,
+                () -> Lab.field(server, "cars", "large", "text").equals(text));
+        assertThat(backlogAt(server)).isEqualTo(DOCUMENTS);
+        assertThat(Lab.process(server).stagedBytes()).isZero();
+    }
+
+    @Test
+    void what_one_user_has_sent_in_part_is_not_applied_in_the_session_of_the_next() {
+        server = lab.peer(true);
+        server.logIn(Grant.SERVER);
+        SimulatedPeer till = lab.peer(false);
+        till.logIn(new Grant("first", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        lab.start(server, List.of());
+        lab.start(till, List.of(server));
+        lab.write(till, t -> Lab.insert(t, "cars", "synced", "open", 1));
+        lab.run(2_000);
+        lab.write(
+                till,
+                t -> IntStream.range(0, DOCUMENTS)
+                        .forEach(i -> Lab.insert(t, "cars", "p" + i, "text", text(DOCUMENT_BYTES))));
+        lab.run(LINK_LIFE_MS);
+        lab.sent.clear();
+        lab.network.resetOne();
+        till.logIn(new Grant("next", Permissions.ALL, Value.Struct.EMPTY, false, 2, Grant.NEVER));
+        awaitHandshake();
+        lab.run(500);
+        assertThat(lab.sent.stream().flatMap(frame -> frame.messages().stream()))
+                .filteredOn(Message.Resume.class::isInstance)
+                .hasSize(2)
+                .allMatch(resume -> ((Message.Resume) resume).backfills().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_peer_of_an_earlier_release_is_sent_nothing_that_it_does_not_know(boolean isUpload) {
+        meetAndPart(CARS);
+        device.die(false);
+        device.release = Release.V0_2_0;
+        lab.start(device, List.of(server), CARS);
+        writeBacklog(isUpload ? device : server);
+        lab.run(LINK_LIFE_MS);
+        lab.network.resetOne();
+        lab.run(20_000);
+        assertThat(backlogAt(isUpload ? server : device)).isEqualTo(DOCUMENTS);
+        assertThat(lab.labels()).doesNotContain("STAGED", "REUSE");
+    }
+
+    @Test
+    void what_is_kept_for_reuse_gives_way_when_the_staging_area_is_full() {
+        meetAndPart(CARS);
+        server.die(false);
+        server.stagingBytesMax = BACKLOG_BYTES * 11 / 10;
+        lab.start(server, List.of());
+        writeBacklog(device);
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(8_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.write(device, t -> IntStream.range(0, DOCUMENTS).forEach(i -> Lab.set(t, "cars", "c" + i, "open", 0)));
+
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(120_000);
+        assertThat(Lab.field(server, "cars", "c0", "open")).isEqualTo("0");
+    }
+
+    @Test
+    void a_reuse_of_what_was_never_offered_ends_the_session_and_harms_nothing() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        device.interceptor = () -> new Interceptor() {
+            private boolean hasLied;
+
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                if (message instanceof Message.Cut && !hasLied) {
+                    hasLied = true;
+                    return new Message.Reuse(0, true, 7, 1);
+                }
+                return message;
+            }
+        };
+        lab.start(server, List.of());
+        lab.start(device, List.of(server));
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "open", 1));
+        lab.run(5_000);
+        assertThat(lab.labels()).containsSubsequence("REUSE", "ERROR", "HELLO", "ACK");
+        assertThat(Lab.knows(server, "cars", "own")).isTrue();
     }
 
     @Test

@@ -360,7 +360,7 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
     private void discardBackfillsIfReplaced(PeerKey peer, @Nullable StoreId store) {
         PeerProgress known = host.peers().find(peer);
         if (store != null && (known == null || !store.equals(known.storeId()))) {
-            receivers.discardBackfillsFrom(store);
+            receivers.onStoreReplaced(store);
         }
     }
 

@@ -103,6 +103,8 @@ final class FlowControl {
         log.warn("Disconnecting {}: {}", context.remote().peerKey(), cause);
         context.host().reportError(context.remote(), cause);
         context.session().fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
+        // Resumed, the unit would overflow again. Sent anew it may fit, since it holds only the latest versions.
+        context.registry().interrupted().discard(context.sender());
     }
 
     void onUnitAcknowledged() {

@@ -121,9 +121,10 @@ public final class ReceiverRegistry {
         interrupted.discardAll();
     }
 
-    /** Discards the interrupted backfills from a store that will not connect again. */
-    public void discardBackfillsFrom(StoreId sender) {
+    /** Stops waiting for a store that will not connect again, and discards what it has left staged. */
+    public void onStoreReplaced(StoreId sender) {
         interrupted.discard(sender);
+        progressiveSync.end(sender);
     }
 
     InterruptedTransfers interrupted() {

@@ -7,6 +7,7 @@ import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,9 +39,9 @@ final class RemoteStaging {
 
     private Phase phase = Phase.NONE;
     /** By {@link Message.Run#first}. Of runs that begin alike, the first one is the newest. */
-    private Map<Integer, OfferedRun> runs = Map.of();
+    private Map<Integer, OfferedRun> runs = Collections.emptyMap();
     /** The positions in STAGED of the unused pieces. */
-    private Map<ContentHash, Deque<Integer>> pieces = Map.of();
+    private Map<ContentHash, Deque<Integer>> pieces = Collections.emptyMap();
 
     void on(Message.Staged staged) {
         if (phase != Phase.NONE) {
@@ -104,8 +105,8 @@ final class RemoteStaging {
     void onAck() {
         if (phase == Phase.SUSPENDED) {
             phase = phase.transitionTo(Phase.NONE, this);
-            runs = Map.of();
-            pieces = Map.of();
+            runs = Collections.emptyMap();
+            pieces = Collections.emptyMap();
         }
     }
 

@@ -1,0 +1,70 @@
+package io.ibid.core.sync.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReuseTest {
+    private static byte[] entry(int bytes, long seed) {
+        byte[] body = new byte[bytes];
+        new SplittableRandom(seed).nextBytes(body);
+        return new ByteWriter().blob(body).toByteArray();
+    }
+
+    private static List<ContentHash> hashes(byte[] bytes, int end) {
+        return Piece.cut(bytes, 0, end).stream().map(Piece::hash).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40_000, 1_500_000, 16_000_000})
+    void the_start_of_an_entry_has_the_first_pieces_of_the_whole(int bytes) {
+        byte[] entry = entry(bytes, 1);
+        List<ContentHash> whole = hashes(entry, entry.length);
+        List<ContentHash> half = hashes(entry, entry.length / 2);
+        assertThat(whole).hasSizeBetween(50, 256).startsWith(half.toArray(ContentHash[]::new));
+    }
+
+    @Test
+    void bytes_that_are_inserted_change_few_pieces() {
+        byte[] entry = entry(1_500_000, 2);
+        byte[] longer = new ByteWriter()
+                .bytes(entry, 0, 10)
+                .text("a new field")
+                .bytes(entry, 10, entry.length - 10)
+                .toByteArray();
+        List<ContentHash> changed = new ArrayList<>(hashes(longer, longer.length));
+        changed.removeAll(hashes(entry, entry.length));
+        assertThat(changed).hasSizeBetween(1, 3);
+    }
+
+    @Test
+    void the_bytes_of_the_messages_are_fixed() {
+        ContentHash hash = new ContentHash(1, 2);
+        List<Message> messages = List.of(
+                new Message.Staged(List.of(new Message.Run(3, 4, hash)), List.of(hash)),
+                new Message.Reuse(1, true, 5, 6));
+        String hex = "00000000000000010000000000000002";
+        String frame = "0010" + "8a27" + "01" + "00000003" + "04" + hex + "01" + hex + "8b03" + "090506";
+        FrameWriter writer = FrameTest.greeting();
+        messages.forEach(writer::add);
+        assertThat(HexFormat.of().formatHex(writer.take())).isEqualTo(frame);
+        assertThat(FrameTest.read(FrameTest.greeted(), HexFormat.of().parseHex(frame)))
+                .isEqualTo(messages);
+    }
+
+    @Test
+    void a_run_of_no_entries_is_rejected() {
+        FrameWriter writer = FrameTest.greeting();
+        writer.add(new Message.Staged(List.of(new Message.Run(3, 0, new ContentHash(1, 2))), List.of()));
+        assertThatThrownBy(() -> FrameTest.read(FrameTest.greeted(), writer.take()))
+                .hasMessageContaining("a run of no entries");
+    }
+}
