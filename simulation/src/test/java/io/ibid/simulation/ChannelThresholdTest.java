@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.remote.RemoteQueries;
@@ -22,6 +23,7 @@ import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,6 +190,62 @@ class ChannelThresholdTest {
     }
 
     // ---- limits of attachments
+
+    @Test
+    void offers_beyond_the_limits_wait_and_interrupted_chunks_beyond_theirs_start_over() {
+        Tuning tuning = Tuning.production()
+                .with(ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS, 2)
+                .with(ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS, 1);
+        try (Tuning.Scope scope = install(tuning)) {
+            ContentDeliveryTest.Scene scene = new ContentDeliveryTest.Scene(Lab.slow(20_000), Release.CURRENT);
+            List<SimulatedPeer> tills = List.of(scene.device(Permissions.ALL), scene.device(Permissions.ALL));
+            List<Content> photos = IntStream.range(0, 10)
+                    .mapToObj(i -> scene.photos.share(tills.get(i % 2), "p" + i, bytes(CHUNK - i)))
+                    .toList();
+            tills.forEach(till -> scene.connect(till, scene.server));
+            scene.lab.run(2_000);
+            scene.breakLinks(scene.server);
+            photos.forEach(photo -> tills.forEach(till -> scene.awaitDelivery(till, photo)));
+        }
+    }
+
+    @Test
+    void a_fetch_that_the_server_has_given_up_as_stalled_resumes() {
+        try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
+            ContentDeliveryTest.Scene scene = new ContentDeliveryTest.Scene(Lab.slow(100_000), Release.CURRENT);
+            SimulatedPeer till = scene.device(Permissions.ALL);
+            Content photo = scene.photos.share(till, bytes(10 * CHUNK));
+            scene.connect(till, scene.server);
+            scene.lab.run(3_000);
+            scene.lab.network.cut(till.address(), scene.server.address());
+            scene.lab.run(8_000);
+            scene.lab.network.healAll();
+            scene.awaitDelivery(till, photo);
+            assertThat(scene.photos.flowedBytes()).isLessThan(12L * CHUNK);
+        }
+    }
+
+    @Test
+    void the_list_of_missing_attachments_is_cut_off_and_their_count_is_not() {
+        Tuning tuning = Tuning.production()
+                .with(ChannelThreshold.ATTACHMENT_LISTED_ROWS, 2)
+                .with(ChannelThreshold.ATTACHMENT_LISTED_DOCUMENTS, 2);
+        try (Tuning.Scope scope = install(tuning)) {
+            AttachmentLab scene = new AttachmentLab();
+            SimulatedPeer peer = scene.peer();
+            List<Content> lost = IntStream.range(1, 4)
+                    .mapToObj(length -> AttachmentLab.elsewhere(bytes(length)))
+                    .toList();
+            for (int i = 0; i < 9; i++) {
+                scene.refer(peer, "p" + i, lost.get(i % 3));
+            }
+            assertThat(attachments(peer).missing().count()).isEqualTo(3);
+            assertThat(attachments(peer).missing().rows())
+                    .hasSize(2)
+                    .allMatch(row ->
+                            ((Value.Array) row.get("documents")).elements().size() == 2);
+        }
+    }
 
     @Test
     void requests_beyond_the_queue_are_declined_and_made_again() {

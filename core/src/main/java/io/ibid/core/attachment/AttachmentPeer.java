@@ -3,13 +3,17 @@ package io.ibid.core.attachment;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.threshold.ChannelThreshold;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, and its responses to {@link Fetches}. Loop only. */
+/**
+ * The attachment protocol with one remote peer: routes its requests to an {@link AttachmentSender}, its responses to {@link Fetches}, and
+ * offers and receipts to the {@link Handover}. Loop only.
+ */
 final class AttachmentPeer implements SideChannel.Handler {
     private final ChannelLink link;
     private final Fetches fetches;
@@ -19,8 +23,10 @@ final class AttachmentPeer implements SideChannel.Handler {
 
     private long lastDataMs = Long.MIN_VALUE;
 
-    /** The running fetches that the remote peer was told of. */
-    private Set<AttachmentId> wanted = Collections.emptySet();
+    /** The running fetches that the remote peer was told of, each with the time of the last WANT. */
+    private Map<AttachmentId, Long> wanted = Collections.emptyMap();
+
+    final RequestWindow requests = new RequestWindow();
 
     AttachmentPeer(ChannelLink link, Fetches fetches, Inventory inventory) {
         this.link = link;
@@ -51,19 +57,25 @@ final class AttachmentPeer implements SideChannel.Handler {
 
     void want(BlobMessage.Want want) {
         if (wanted.isEmpty()) {
-            wanted = new TreeSet<>();
+            wanted = new TreeMap<>();
         }
-        wanted.add(want.id());
+        wanted.put(want.id(), fetches.now());
         send(want);
     }
 
     boolean wasAskedFor(AttachmentId id) {
-        return wanted.contains(id);
+        return wanted.containsKey(id);
+    }
+
+    /** Whether the last WANT for the content has used up a third of its lifetime, or there was none. */
+    boolean isWantOld(AttachmentId id) {
+        Long sentMs = wanted.get(id);
+        return sentMs == null || 3 * (fetches.now() - sentMs) >= ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.value();
     }
 
     /** Withdraws a WANT. A remote peer that got none must not learn the id. */
     void drop(AttachmentId id) {
-        if (wanted.remove(id)) {
+        if (wanted.remove(id) != null) {
             send(new BlobMessage.Drop(id));
         }
     }
@@ -78,16 +90,31 @@ final class AttachmentPeer implements SideChannel.Handler {
         for (BlobMessage message : messages) {
             switch (message) {
                 case BlobMessage.Want want -> sender().on(want);
-                case BlobMessage.Drop drop -> sender().on(drop);
+                case BlobMessage.Drop drop -> fetches.handover.outgoing.onDrop(this, drop.id(), sender().on(drop));
                 case BlobMessage.AskHashes ask -> sender().on(ask);
                 case BlobMessage.Ask ask -> sender().on(ask);
-                case BlobMessage.None none -> fetches.on(this, none);
-                case BlobMessage.Have have -> fetches.on(this, have);
+                case BlobMessage.AskRest ask -> sender().on(ask);
+                case BlobMessage.None none -> receiveAvailability(none, false);
+                case BlobMessage.Have have ->
+                    receiveAvailability(
+                            have,
+                            have.ranges() == null
+                                    && AttachmentId.ofContent(have.root(), have.length())
+                                            .equals(have.id()));
+                case BlobMessage.Offer offer -> fetches.handover.incoming.on(this, offer);
+                case BlobMessage.Receipt receipt -> fetches.handover.on(this, receipt);
                 case BlobMessage.Hashes hashes -> receiveData(hashes);
                 case BlobMessage.Data data -> receiveData(data);
                 case BlobMessage.AskVouch ask -> fetches.sharing.on(this, ask);
                 case BlobMessage.Vouch vouch -> fetches.sharing.on(this, vouch);
             }
+        }
+    }
+
+    private void receiveAvailability(BlobMessage message, boolean isWhole) {
+        fetches.on(this, message);
+        if (!link.sendsReceipts()) {
+            fetches.handover.outgoing.onAvailability(this, message.id(), isWhole);
         }
     }
 
@@ -114,6 +141,7 @@ final class AttachmentPeer implements SideChannel.Handler {
             sender.close();
         }
         fetches.disconnected(this);
+        fetches.handover.disconnected(this);
     }
 
     /** Announces which chunks of the content are here now, if the remote peer wants the content. */
@@ -126,6 +154,11 @@ final class AttachmentPeer implements SideChannel.Handler {
     /** How many hops further the remote peer wants the content to be looked for; negative when it does not want it. */
     int wantedTtl(AttachmentId id) {
         return sender == null ? -1 : sender.wantedTtl(id);
+    }
+
+    /** Whether the remote peer is fetching another content from here. */
+    boolean wantsOther(AttachmentId id) {
+        return sender != null && sender.wantsOther(id);
     }
 
     void expireWants() {

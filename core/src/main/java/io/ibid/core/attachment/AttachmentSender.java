@@ -17,6 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -38,11 +40,14 @@ final class AttachmentSender {
     private boolean reads;
     private boolean closed;
 
+    /** The wanted contents whose last chunk has left. */
+    private final Set<AttachmentId> sentToEnd = new TreeSet<>();
+
     /** @param isHere whether the whole content was here when the want was last renewed */
     private record Want(int ttl, @Nullable DocumentKey reference, boolean isHere, long renewedAtMs) {}
 
-    /** A chunk or a page of hashes that was asked for. */
-    private record Job(AttachmentId id, boolean isPage, int number) {}
+    /** A chunk or a page of hashes that was asked for; the remote peer has the bytes before the offset. */
+    private record Job(AttachmentId id, boolean isPage, int number, int offset) {}
 
     /** What is being served, as it was a moment ago: not every chunk is worth a look into the store. */
     private record Served(
@@ -55,11 +60,15 @@ final class AttachmentSender {
     private static final class Piece {
         private final byte[] frame;
         private final BlobMessage.Data chunk;
+        private final boolean isLast;
         private int sent;
 
-        Piece(AttachmentId id, int chunk, int length) {
-            this.frame = BlobCodec.room(id, chunk, 0, length);
-            this.chunk = new BlobMessage.Data(id, chunk, 0, frame, frame.length - length, length);
+        Piece(Job job, Shape shape) {
+            int length = shape.chunkBytes(job.number());
+            this.frame = BlobCodec.room(job.id(), job.number(), 0, length);
+            this.chunk = new BlobMessage.Data(job.id(), job.number(), 0, frame, frame.length - length, length);
+            this.isLast = job.number() == shape.chunks() - 1;
+            this.sent = Math.min(job.offset(), length - 1);
         }
 
         int rest() {
@@ -117,9 +126,17 @@ final class AttachmentSender {
         return unserved.isPresent();
     }
 
-    void on(BlobMessage.Drop message) {
+    /** Returns whether the content's last chunk was sent. A chunk that has begun is finished, because its pieces must come in order. */
+    boolean on(BlobMessage.Drop message) {
         wants.remove(message.id());
         jobs.removeIf(job -> job.id().equals(message.id()));
+        ready.removeIf(next -> next.chunk.id().equals(message.id()));
+        return sentToEnd.remove(message.id());
+    }
+
+    boolean wantsOther(AttachmentId id) {
+        return wants.entrySet().stream()
+                .anyMatch(want -> want.getValue().isHere() && !want.getKey().equals(id));
     }
 
     int wantedTtl(AttachmentId id) {
@@ -131,6 +148,7 @@ final class AttachmentSender {
         wants.values()
                 .removeIf(
                         want -> ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.isExceededBy(now() - want.renewedAtMs()));
+        sentToEnd.retainAll(wants.keySet());
     }
 
     /** Says what is here of a content, if the remote peer wants it. */
@@ -153,7 +171,11 @@ final class AttachmentSender {
     }
 
     void on(BlobMessage.AskHashes ask) {
-        enqueue(ask.id(), true, new BlobMessage.Range(ask.page(), 1));
+        enqueue(ask.id(), true, new BlobMessage.Range(ask.page(), 1), 0);
+    }
+
+    void on(BlobMessage.AskRest ask) {
+        enqueue(ask.id(), false, new BlobMessage.Range(ask.chunk(), 1), ask.offset());
     }
 
     void on(BlobMessage.Ask ask) {
@@ -162,17 +184,17 @@ final class AttachmentSender {
             throw new MalformedException("an ASK for " + ask.chunks().count() + " chunks; "
                     + ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.value() + " are allowed");
         }
-        enqueue(ask.id(), false, ask.chunks());
+        enqueue(ask.id(), false, ask.chunks(), 0);
     }
 
     /** A full queue is no fault of the remote peer, which may have given up on earlier requests. It asks again after the next HAVE. */
-    private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers) {
+    private void enqueue(AttachmentId id, boolean arePages, BlobMessage.Range numbers, int offset) {
         if (ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS.isExceededBy(jobs.size() + numbers.count())) {
             refuse(id);
             return;
         }
         for (int i = 0; i < numbers.count(); i++) {
-            jobs.add(new Job(id, arePages, numbers.from() + i));
+            jobs.add(new Job(id, arePages, numbers.from() + i, offset));
         }
         pump();
     }
@@ -189,7 +211,11 @@ final class AttachmentSender {
             return;
         }
         while (hasRoom() && advance()) {
-            link.sendBulk(Objects.requireNonNull(piece).next(link.bulkAllowance()));
+            Piece current = Objects.requireNonNull(piece);
+            link.sendBulk(current.next(link.bulkAllowance()));
+            if (current.isLast && current.rest() == 0 && wants.containsKey(current.chunk.id())) {
+                sentToEnd.add(current.chunk.id());
+            }
         }
         read();
     }
@@ -270,8 +296,7 @@ final class AttachmentSender {
         Runnable reading = () -> {
             try (Content.Opened opened = content == null ? null : content.open()) {
                 for (Job job : some) {
-                    Piece next = new Piece(
-                            id, job.number(), Objects.requireNonNull(shape).chunkBytes(job.number()));
+                    Piece next = new Piece(job, Objects.requireNonNull(shape));
                     if (opened != null) {
                         opened.read(Shape.offset(job.number()), next.frame, next.chunk.from());
                     } else {

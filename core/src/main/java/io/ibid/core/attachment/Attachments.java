@@ -30,6 +30,7 @@ public final class Attachments implements SideChannel {
     private final Pins pins = new Pins();
     private final Fetches fetches;
     private final Collector collector;
+    private final MissingContents missing;
     private boolean keepsEverything = true;
 
     /**
@@ -39,13 +40,19 @@ public final class Attachments implements SideChannel {
      * @param checksPermissions whether every remote peer must name the document in which it has found the token
      */
     public Attachments(
-            Env env, BlobTable table, Supplier<Published> published, Writer writer, BooleanSupplier checksPermissions) {
+            Env env,
+            BlobTable table,
+            Supplier<Published> published,
+            Writer writer,
+            BooleanSupplier checksPermissions,
+            Destinations destinations) {
         this.env = env;
         this.table = table;
         this.writer = writer;
         this.inventory = new Inventory(env, table, published);
-        this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions);
-        this.collector = new Collector(inventory, published, writer, pins, fetches);
+        this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions, destinations);
+        this.collector = fetches.collector;
+        this.missing = new MissingContents(inventory, published, fetches::isRunning);
         env.blobs().retain(name -> is(name, true), name -> is(name, false));
     }
 
@@ -59,6 +66,15 @@ public final class Attachments implements SideChannel {
     public void collect() {
         keepsEverything = false;
         collector.start();
+        fetches.handover.auditFolder();
+    }
+
+    /** Must be given every commit. */
+    public void onCommit(Commit commit) {
+        if (commit.origin() == null
+                && (commit.evicts() || !commit.newReferences().isEmpty())) {
+            fetches.handover.outgoing.wake();
+        }
     }
 
     /**
@@ -95,8 +111,18 @@ public final class Attachments implements SideChannel {
         return env.blobs();
     }
 
-    /** The number and the size of the complete contents. */
-    public record Totals(long count, long bytes) {}
+    /** Any thread. */
+    public MissingContents missing() {
+        return missing;
+    }
+
+    /** Any thread. Whether this process has met a server of an earlier release, which does not confirm contents. */
+    public boolean hasMetServerWithoutReceipts() {
+        return fetches.handover.hasMetServerWithoutReceipts();
+    }
+
+    /** The number and the size of the complete contents, and the number of those that documents refer to in vain. */
+    public record Totals(long count, long bytes, long missing) {}
 
     /** Any thread but the loop: it reads the row of every content. */
     public Totals totals() {
@@ -114,7 +140,7 @@ public final class Attachments implements SideChannel {
                 }
             }
         } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
-        return new Totals(count, bytes);
+        return new Totals(count, bytes, missing.count());
     }
 
     /** What became of an {@link #add}. */
@@ -142,7 +168,7 @@ public final class Attachments implements SideChannel {
         }
         env.offload().run(upload::store, failure -> {
             if (failure == null) {
-                writer.submit(head -> head.beside(upload.puts()), decided -> added(id, decided, done));
+                fetches.handover.store(id, upload.puts(), false, decided -> added(id, decided, done));
             } else {
                 pins.remove(id);
                 done.accept(new Added.Failed(failure));
@@ -164,9 +190,9 @@ public final class Attachments implements SideChannel {
         }
     }
 
-    /** The content, pinned, if all of it is here. */
+    /** The content, pinned, if all of it is here and this peer's login may see it. */
     public @Nullable Content find(AttachmentId id) {
-        if (collector.isLeaving(id, () -> {})) {
+        if (collector.isLeaving(id, () -> {}) || (!pins.holds(id) && fetches.handover.hides(id))) {
             return null;
         }
         Content content = inventory.content(id);
@@ -187,7 +213,7 @@ public final class Attachments implements SideChannel {
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
-    /** Deletes a content at once, unless it is held or a document refers to it. */
+    /** Deletes a content at once and erases it from the files, unless it is held or a document refers to it. */
     public void discard(AttachmentId id) {
         collector.discard(id);
     }

@@ -37,6 +37,9 @@ final class AutoFetch {
     private static final long TICK_MS = 1_000;
     private static final long FIRST_RETRY_MS = 10_000;
 
+    /** A content that was found but could not be stored should arrive soon after the disk has room again. */
+    private static final long STORAGE_RETRY_MS = 3_000;
+
     private final Inventory inventory;
     private final Fetches fetches;
     private final Pins pins;
@@ -94,12 +97,13 @@ final class AutoFetch {
 
     void connected(AttachmentPeer peer) {
         newcomers.add(peer);
-        attempts.values().forEach(attempt -> attempt.include(peer));
+        List.copyOf(attempts.values()).forEach(attempt -> attempt.include(peer));
         keepTicking(); // peers that connect at about the same time share a sweep
     }
 
     void disconnected(AttachmentPeer peer) {
         newcomers.remove(peer);
+        attempts.values().forEach(attempt -> attempt.unanswered.remove(peer));
         for (Sweep sweep : new @Nullable Sweep[] {newcomerSweep, retrySweep}) {
             if (sweep != null) {
                 sweep.peers().remove(peer);
@@ -179,7 +183,7 @@ final class AutoFetch {
     private void attempt(AttachmentId id, Collection<AttachmentPeer> peers, int ttl) {
         Attempt running = attempts.get(id);
         if (running != null) {
-            peers.forEach(running::include); // the fetch renews its requests every few seconds
+            peers.forEach(running::include);
             return;
         }
         if (inventory.content(id) != null || !inventory.isReferenced(id)) {
@@ -191,7 +195,7 @@ final class AutoFetch {
         }
         Attempt attempt = new Attempt(id, peers, ttl);
         attempts.put(id, attempt);
-        fetches.fetchFrom(attempt.asked, ttl, id, attempt);
+        fetches.fetchFrom(peers, ttl, id, attempt);
         // A restricted peer is not asked for a content that it must not know of.
         attempt.unanswered.removeIf(peer -> !peer.wasAskedFor(id));
         if (attempt.unanswered.isEmpty()) {
@@ -249,26 +253,28 @@ final class AutoFetch {
     private final class Attempt implements FetchListener {
         private final AttachmentId id;
         private final int ttl;
-        private final Set<AttachmentPeer> asked;
         private final Set<AttachmentPeer> unanswered;
-        private long lastProgressMs = fetches.now();
+        private final long startedMs = fetches.now();
 
         Attempt(AttachmentId id, Collection<AttachmentPeer> peers, int ttl) {
             this.id = id;
             this.ttl = ttl;
-            this.asked = new LinkedHashSet<>(peers);
             this.unanswered = new LinkedHashSet<>(peers);
         }
 
         void include(AttachmentPeer peer) {
-            if (asked.add(peer)) {
-                unanswered.add(peer);
+            if (!peer.wasAskedFor(id)) {
+                fetches.include(peer, id);
+                if (peer.wasAskedFor(id)) {
+                    unanswered.add(peer);
+                }
             }
         }
 
+        /** On a slow link even the first response takes long, so a peer that has not answered has as long as a stalled one. */
         boolean isHopeless() {
-            long idleMs = fetches.now() - lastProgressMs;
-            return fetches.isOffered(id)
+            long idleMs = fetches.now() - Math.max(startedMs, fetches.lastDataMs(id));
+            return fetches.isOffered(id) || !unanswered.isEmpty()
                     ? AUTO_FETCH_STALL_MS.isReachedBy(idleMs)
                     : AUTO_FETCH_OFFER_WAIT_MS.isReachedBy(idleMs);
         }
@@ -291,9 +297,7 @@ final class AutoFetch {
         }
 
         @Override
-        public void progress(long bytes, long length) {
-            lastProgressMs = fetches.now();
-        }
+        public void progress(long bytes, long length) {}
 
         @Override
         public void completed(Content content) {
@@ -309,6 +313,7 @@ final class AutoFetch {
         /** The fetch has logged the cause, such as a full disk. */
         @Override
         public void failed(Throwable cause) {
+            retryDelayMs = STORAGE_RETRY_MS;
             endWithoutContent();
         }
     }

@@ -1,7 +1,9 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.attachment.BlobMessage.Receipt.Outcome;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.UndeliveredContents.Version;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -34,6 +36,15 @@ final class BlobCodec {
     private static final int DATA = 8;
     private static final int ASK_VOUCH = 192;
     private static final int VOUCH = 193;
+    private static final int OFFER = 194;
+    private static final int RECEIPT = 195;
+    private static final int ASK_REST = 196;
+
+    private static final int DUE = 1;
+    private static final int CONFIRMED = 2;
+    private static final int ENDS_AT_PEER = 4;
+
+    private static final List<Outcome> OUTCOMES = List.of(Outcome.DECLINED, Outcome.STORED, Outcome.OBSOLETE);
 
     private BlobCodec() {}
 
@@ -68,20 +79,41 @@ final class BlobCodec {
                         .varint(ask.chunks().from())
                         .varint(ask.chunks().count());
             case BlobMessage.AskVouch ask ->
-                out.u8(ASK_VOUCH)
-                        .blob(reference(new ByteWriter().bytes(ask.id().bytes()), ask.document())
-                                .toByteArray());
+                out.u8(ASK_VOUCH).blob(reference(body(ask), ask.document()).toByteArray());
             case BlobMessage.Vouch vouch ->
                 out.u8(VOUCH)
-                        .blob(reference(new ByteWriter().bytes(vouch.id().bytes()), vouch.document())
+                        .blob(reference(body(vouch), vouch.document())
                                 .varint(vouch.length())
                                 .blob(vouch.root())
                                 .toByteArray());
+            case BlobMessage.Offer offer -> out.u8(OFFER).blob(offer(offer));
+            case BlobMessage.Receipt receipt ->
+                out.u8(RECEIPT)
+                        .blob(reference(body(receipt), receipt.document())
+                                .u8(OUTCOMES.indexOf(receipt.outcome()))
+                                .toByteArray());
+            case BlobMessage.AskRest ask ->
+                out.u8(ASK_REST)
+                        .blob(body(ask).varint(ask.chunk()).varint(ask.offset()).toByteArray());
             case BlobMessage.Data data -> {
                 return data(data, 0, data.length());
             }
         }
         return out.toByteArray();
+    }
+
+    /** The beginning of the blob of a message that earlier releases skip. */
+    private static ByteWriter body(BlobMessage message) {
+        return new ByteWriter().bytes(message.id().bytes());
+    }
+
+    private static byte[] offer(BlobMessage.Offer offer) {
+        ByteWriter out =
+                reference(body(offer), offer.document()).varint(offer.length()).bytes(offer.root());
+        int flags = (offer.isDue() ? DUE : 0)
+                | (offer.isConfirmed() ? CONFIRMED : 0)
+                | (offer.endsAtPeer() ? ENDS_AT_PEER : 0);
+        return offer.version().write(out).u8(offer.ttl()).u8(flags).toByteArray();
     }
 
     /** A part of a message's bytes as a frame. */
@@ -125,8 +157,8 @@ final class BlobCodec {
         try {
             while (in.remaining() > 0) {
                 int type = in.u8();
-                if (type == ASK_VOUCH || type == VOUCH) {
-                    messages.add(vouching(type, new ByteReader(in.blob())));
+                if (type >= ASK_VOUCH && type <= ASK_REST) {
+                    messages.add(skippable(type, new ByteReader(in.blob())));
                 } else if (type >= SKIPPABLE_FROM) {
                     in.skip(in.count(1));
                 } else {
@@ -139,12 +171,42 @@ final class BlobCodec {
         return messages;
     }
 
-    private static BlobMessage vouching(int type, ByteReader in) {
+    private static BlobMessage skippable(int type, ByteReader in) {
         AttachmentId id = AttachmentId.of(in.bytes(AttachmentId.LENGTH));
+        return switch (type) {
+            case ASK_VOUCH -> new BlobMessage.AskVouch(id, reference(in));
+            case VOUCH -> new BlobMessage.Vouch(id, reference(in), in.varint(), blob(in, TreeHash.BYTES));
+            case OFFER -> offer(id, in);
+            case RECEIPT -> new BlobMessage.Receipt(id, reference(in), OUTCOMES.get(in.varint(OUTCOMES.size() - 1)));
+            default -> new BlobMessage.AskRest(id, in.varint(Integer.MAX_VALUE - 1), in.varint(Shape.CHUNK_BYTES - 1));
+        };
+    }
+
+    private static BlobMessage offer(AttachmentId id, ByteReader in) {
         DocumentKey document = reference(in);
-        return type == ASK_VOUCH
-                ? new BlobMessage.AskVouch(id, document)
-                : new BlobMessage.Vouch(id, document, in.varint(), blob(in, TreeHash.BYTES));
+        long length = contentLength(in);
+        byte[] root = in.bytes(TreeHash.BYTES);
+        Version version = Version.read(in);
+        int ttl = in.varint(TTL_MAX);
+        int flags = in.u8();
+        return new BlobMessage.Offer(
+                id,
+                document,
+                length,
+                root,
+                version,
+                ttl,
+                (flags & DUE) != 0,
+                (flags & CONFIRMED) != 0,
+                (flags & ENDS_AT_PEER) != 0);
+    }
+
+    private static long contentLength(ByteReader in) {
+        long length = in.varint();
+        if (length < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length)) {
+            throw new MalformedException("invalid attachment length of " + Long.toUnsignedString(length) + " bytes");
+        }
+        return length;
     }
 
     private static BlobMessage message(int type, ByteReader in, byte[] frame) {
@@ -160,11 +222,7 @@ final class BlobCodec {
             case DROP -> new BlobMessage.Drop(id);
             case NONE -> new BlobMessage.None(id);
             case HAVE -> {
-                long length = in.varint();
-                if (length < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(length)) {
-                    throw new MalformedException(
-                            "invalid attachment length of " + Long.toUnsignedString(length) + " bytes");
-                }
+                long length = contentLength(in);
                 byte[] root = in.bytes(TreeHash.BYTES);
                 yield new BlobMessage.Have(
                         id, length, root, in.varint(1) == 0 ? null : ranges(in, new Shape(length).chunks()));

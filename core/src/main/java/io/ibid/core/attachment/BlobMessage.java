@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.store.image.UndeliveredContents.Version;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.List;
@@ -69,6 +70,49 @@ sealed interface BlobMessage {
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Vouch(AttachmentId id, DocumentKey document, long length, byte[] root) implements BlobMessage {}
+
+    /** Send me one chunk from this offset on. */
+    record AskRest(AttachmentId id, int chunk, int offset) implements BlobMessage {}
+
+    /**
+     * The sender keeps the content until it gets a receipt.
+     *
+     * @param root proves, with the length, that the content's holder has made the offer
+     * @param version a version of the document that has the token
+     * @param ttl how many hops further the offer may be forwarded
+     * @param isDue the document is delivered, so a receiver should not wait for it or for a demand
+     * @param isConfirmed the offer vouches for the token
+     * @param endsAtPeer a device that has the document may take the content in place of a server
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Offer(
+            AttachmentId id,
+            DocumentKey document,
+            long length,
+            byte[] root,
+            Version version,
+            int ttl,
+            boolean isDue,
+            boolean isConfirmed,
+            boolean endsAtPeer)
+            implements BlobMessage {
+
+        /** Only a server ends a forwarded offer. */
+        Offer forwarded() {
+            return new Offer(id, document, length, root, version, ttl - 1, isDue, isConfirmed, false);
+        }
+    }
+
+    /** The response to an offer. */
+    record Receipt(AttachmentId id, DocumentKey document, Outcome outcome) implements BlobMessage {
+        /** In the order of their numbers on the wire. */
+        enum Outcome {
+            DECLINED,
+            STORED,
+            /** A later version of the document has dropped the token. */
+            OBSOLETE
+        }
+    }
 
     /** Chunks one after the other; at least one. */
     record Range(int from, int count) {}

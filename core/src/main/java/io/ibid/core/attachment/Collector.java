@@ -123,7 +123,7 @@ final class Collector {
                 ? ChannelThreshold.ATTACHMENT_PART_GRACE_MS
                 : ChannelThreshold.ATTACHMENT_GRACE_MS;
         if (grace.isReachedBy(since == null ? 0 : now - since) && pauses == 0) {
-            forget(candidate);
+            forget(candidate, false);
         }
     }
 
@@ -131,7 +131,7 @@ final class Collector {
     void discard(AttachmentId id) {
         BlobTable.Head head = inventory.table.head(id);
         if (head != null && !isHeld(id) && pauses == 0) {
-            forget(new Candidate(id, head, false));
+            forget(new Candidate(id, head, false), !head.isFile());
         }
     }
 
@@ -144,7 +144,8 @@ final class Collector {
         return pins.holds(id) || fetches.isRunning(id) || leaving.containsKey(id);
     }
 
-    private void forget(Candidate candidate) {
+    /** @param erases whether the bytes, which are in a row, must leave the store's files soon */
+    private void forget(Candidate candidate, boolean erases) {
         AttachmentId id = candidate.id();
         boolean mayBeReferenced = candidate.isReferenced();
         int pages = new Shape(candidate.head().length()).pages();
@@ -158,10 +159,14 @@ final class Collector {
                     isForgotten[0] = true;
                     List<SidePut> removals = new ArrayList<>(BlobTable.removal(id, pages));
                     removals.addAll(head.uploadRemovals(id));
-                    return head.beside(removals);
+                    // Publishing the state closes the snapshot that still has the rows.
+                    return erases ? head.localState(removals) : head.beside(removals);
                 },
                 decided -> {
                     if (isForgotten[0] && inventory.table.head(id) == null) {
+                        if (erases) {
+                            inventory.table.eraseRemovedContents();
+                        }
                         inventory
                                 .env
                                 .offload()

@@ -8,6 +8,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,9 +44,15 @@ final class Fetch {
     private long savedMs;
     int ttl;
 
+    /** When a piece of this content last arrived. */
+    long lastDataMs = Long.MIN_VALUE;
+
+    /** Whether a server has offered all of the content. */
+    boolean isOnServer;
+
     /** The remote peers that are asked for the content; null for all. */
     @Nullable
-    Set<AttachmentPeer> audience;
+    Set<AttachmentPeer> audience = new LinkedHashSet<>();
 
     Fetch(Fetches all, AttachmentId id, int ttl) {
         this.all = all;
@@ -75,9 +82,13 @@ final class Fetch {
         return audience == null || audience.contains(peer);
     }
 
-    /** Whether some remote peer offers chunks, or all of them have arrived. */
+    /** Whether some remote peer has the content or is fetching it, or all of it has arrived. */
     boolean isOffered() {
-        return completes || sources.offerAnything();
+        return completes || sources.hasAnyFound();
+    }
+
+    boolean needsWant(AttachmentPeer peer) {
+        return !completes && sources.needsWant(peer);
     }
 
     void remove(FetchListener listener) {
@@ -119,6 +130,7 @@ final class Fetch {
             return;
         }
         sources.offers(peer, have.ranges());
+        isOnServer |= have.ranges() == null && all.handover.routes.isServer(peer.link());
         open(have);
         all.assign();
     }
@@ -172,6 +184,9 @@ final class Fetch {
     }
 
     void left(AttachmentPeer peer) {
+        if (audience != null) {
+            audience.remove(peer);
+        }
         if (sources.remove(peer)) {
             checkpoint();
             all.assign();
@@ -187,7 +202,10 @@ final class Fetch {
     /** Asks one source for one more thing, while it has room; whether something was asked. */
     boolean assignOne() {
         Landing open = landing;
-        return open != null && !ended && !open.isComplete() && sources.assignOne(open);
+        return open != null
+                && !ended
+                && !open.isComplete()
+                && sources.assignOne(open, audience == null && hasListeners());
     }
 
     // ---- answers
@@ -199,6 +217,7 @@ final class Fetch {
             return;
         }
         source.askedPage = -1;
+        peer.requests.remove(1);
         all.released(1);
         int page = message.page();
         TreeHash hash = new TreeHash();
@@ -223,8 +242,10 @@ final class Fetch {
         if (open == null || source == null || pieces == null || ended) {
             return; // asked for once, and not any more
         }
+        lastDataMs = all.now();
         BlobMessage.Data whole = pieces.add(data);
         if (whole != null) {
+            peer.requests.chunkArrived(all.now());
             source.asked.remove(data.chunk());
             check(source, open, whole);
         }
@@ -300,7 +321,7 @@ final class Fetch {
     /** Writes down what is here, so that nothing of it is fetched twice. */
     private void checkpoint() {
         Landing open = landing;
-        if (open == null || !open.isFile() || saves || ended || open.bytesPresent() <= savedBytes) {
+        if (open == null || saves || ended || open.bytesPresent() <= savedBytes) {
             return;
         }
         saves = true;

@@ -13,18 +13,19 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * All fetches of one database and the remote peers that they may come from. Remote peers are asked at once, and every few seconds anew as long
@@ -38,9 +39,12 @@ final class Fetches {
 
     final Inventory inventory;
     final Sharing sharing;
+    final Handover handover;
+    final Collector collector;
+    final PartialChunks partialChunks = new PartialChunks();
     private final Writer writer;
     private final Pins pins;
-    private final SortedMap<AttachmentId, Fetch> byId = new TreeMap<>();
+    private final SortedMap<AttachmentId, Fetch> byId = new ConcurrentSkipListMap<>();
     private final List<AttachmentPeer> peers = new ArrayList<>();
     private final SortedSet<AttachmentId> grown = new TreeSet<>();
     private @Nullable AutoFetch autoFetch;
@@ -49,6 +53,10 @@ final class Fetches {
     private boolean assignsAgain;
     private boolean tells;
     private int ticks;
+
+    /** Whether the last fetch could not be stored. Retries on a full disk are not logged again. */
+    private boolean isFailing;
+
     private Timers.@Nullable Timer ticking;
 
     Fetches(
@@ -56,11 +64,14 @@ final class Fetches {
             Supplier<Published> published,
             Writer writer,
             Pins pins,
-            BooleanSupplier checksPermissions) {
+            BooleanSupplier checksPermissions,
+            Destinations destinations) {
         this.sharing = new Sharing(this, published, writer, checksPermissions);
         this.inventory = inventory;
         this.writer = writer;
         this.pins = pins;
+        this.collector = new Collector(inventory, published, writer, pins, this);
+        this.handover = new Handover(this, published, writer, destinations, pins);
     }
 
     long now() {
@@ -85,7 +96,8 @@ final class Fetches {
         if (autoFetch != null) {
             autoFetch.connected(peer);
         }
-        byId.values().forEach(fetch -> want(peer, fetch));
+        byId.values().stream().filter(fetch -> !peer.wasAskedFor(fetch.id)).forEach(fetch -> want(peer, fetch));
+        handover.connected(peer);
         return peer;
     }
 
@@ -101,6 +113,13 @@ final class Fetches {
         BlobMessage.Want want = fetch.asks(peer) ? sharing.want(peer.link(), fetch.id, fetch.ttl) : null;
         if (want != null) {
             peer.want(want);
+        }
+    }
+
+    void renewWant(AttachmentPeer peer, AttachmentId id) {
+        Fetch fetch = byId.get(id);
+        if (fetch != null) {
+            want(peer, fetch);
         }
     }
 
@@ -127,25 +146,34 @@ final class Fetches {
     // ---- fetches
 
     void fetch(AttachmentId id, long length, FetchListener listener) {
-        start(id, BlobCodec.TTL_MAX, null).add(listener, length);
+        Fetch fetch = start(id, BlobCodec.TTL_MAX);
+        askAll(fetch);
+        fetch.add(listener, length);
     }
 
-    /** Asks only these remote peers, unless another fetch wants the content too. The caller may add to them. */
-    void fetchFrom(Set<AttachmentPeer> audience, int ttl, AttachmentId id, FetchListener listener) {
-        start(id, ttl, audience).add(listener, Fetch.ANY_LENGTH);
+    /** Asks only these remote peers, besides those that another listener has named. */
+    void fetchFrom(Collection<AttachmentPeer> audience, int ttl, AttachmentId id, FetchListener listener) {
+        start(id, ttl).add(listener, Fetch.ANY_LENGTH);
+        List.copyOf(audience).forEach(peer -> include(peer, id));
     }
 
-    private Fetch start(AttachmentId id, int ttl, @Nullable Set<AttachmentPeer> audience) {
-        Fetch running = byId.get(id);
-        if (running != null) {
-            running.ttl = Math.max(running.ttl, ttl);
-            askAll(running);
-            return running;
+    /** Asks one more remote peer for a content that is being fetched. */
+    void include(AttachmentPeer peer, AttachmentId id) {
+        Fetch fetch = byId.get(id);
+        if (fetch != null) {
+            if (fetch.audience != null) {
+                fetch.audience.add(peer);
+            }
+            if (fetch.needsWant(peer) || !peer.wasAskedFor(id)) {
+                want(peer, fetch);
+            }
         }
-        Fetch fetch = new Fetch(this, id, ttl);
-        fetch.audience = audience;
-        byId.put(id, fetch);
-        peers.forEach(peer -> want(peer, fetch));
+    }
+
+    /** A new fetch asks nobody yet. */
+    private Fetch start(AttachmentId id, int ttl) {
+        Fetch fetch = byId.computeIfAbsent(id, any -> new Fetch(this, id, ttl));
+        fetch.ttl = Math.max(fetch.ttl, ttl);
         keepTicking();
         return fetch;
     }
@@ -163,7 +191,7 @@ final class Fetches {
         if (running != null) {
             askAll(running);
         } else if (!ChannelThreshold.ATTACHMENT_RELAYED_FETCHES.isReachedBy(byId.size())) {
-            start(id, ttl, null);
+            askAll(start(id, ttl));
         }
     }
 
@@ -180,6 +208,13 @@ final class Fetches {
         return fetch != null && fetch.isOffered();
     }
 
+    /** When a piece of the content last arrived. */
+    long lastDataMs(AttachmentId id) {
+        Fetch fetch = byId.get(id);
+        return fetch == null ? Long.MIN_VALUE : fetch.lastDataMs;
+    }
+
+    /** Any thread. */
     boolean isRunning(AttachmentId id) {
         return byId.containsKey(id);
     }
@@ -190,13 +225,15 @@ final class Fetches {
         return fetch == null ? null : fetch.landing();
     }
 
-    /** What of a content in flight can be had here; null for nothing yet. */
+    /** What of a content in flight can be had here; null while no source is known. */
     BlobMessage.@Nullable Have have(AttachmentId id) {
         Landing landing = landing(id);
-        return landing == null || !landing.leaves.isComplete()
-                ? null
-                : new BlobMessage.Have(
-                        id, landing.shape.length(), landing.root(), AttachmentSender.ranges(landing.present));
+        if (landing == null) {
+            return null;
+        }
+        List<BlobMessage.Range> ranges =
+                landing.leaves.isComplete() ? AttachmentSender.ranges(landing.present) : List.of();
+        return new BlobMessage.Have(id, landing.shape.length(), landing.root(), ranges);
     }
 
     // ---- responses
@@ -275,8 +312,11 @@ final class Fetches {
             }
         }
         if (ticks % TICKS_TO_ASK_AGAIN == 0) {
-            for (Fetch fetch : byId.values()) {
-                peers.forEach(peer -> want(peer, fetch));
+            for (Fetch fetch : List.copyOf(byId.values())) {
+                peers.stream()
+                        .filter(peer -> fetch.asks(peer) && fetch.needsWant(peer))
+                        .toList()
+                        .forEach(peer -> want(peer, fetch));
             }
         }
         assign();
@@ -311,7 +351,9 @@ final class Fetches {
 
     void fail(Fetch fetch, Throwable cause) {
         List<FetchListener> told = fetch.listeners();
-        LOG.error("The attachment {} cannot be fetched: {}", fetch.id, cause.getMessage());
+        LOG.atLevel(isFailing ? Level.DEBUG : Level.ERROR)
+                .log("Storing the fetched attachment {} failed: {}", fetch.id, cause.getMessage());
+        isFailing = true;
         end(fetch);
         told.forEach(listener -> listener.failed(new IbidException(
                 ErrorCode.STORE_FAILED_TO_FETCH_ATTACHMENT,
@@ -326,11 +368,12 @@ final class Fetches {
                 fail(fetch, failure);
                 return;
             }
-            writer.submit(head -> head.beside(landing.whole()), decided -> {
+            handover.store(fetch.id, landing.whole(), fetch.isOnServer, decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
                     fail(fetch, cause);
                     return;
                 }
+                isFailing = false;
                 byId.remove(fetch.id, fetch);
                 peers.forEach(peer -> peer.drop(fetch.id));
                 announce(fetch.id);
@@ -367,6 +410,7 @@ final class Fetches {
 
     /** The database closes. */
     void close(IbidException cause) {
+        handover.outgoing.close();
         if (autoFetch != null) {
             autoFetch.close();
             autoFetch = null;

@@ -46,12 +46,14 @@ final class Landing implements AutoCloseable {
         return landing;
     }
 
-    /** What was saved is true only if the file still has it. */
+    /** What was saved is true only if the file or the row still has it. */
     private void resume(BlobTable table) {
         byte[] bits = table.present(id);
-        if (bits == null || file == null) {
+        byte[] small = file == null && bits != null ? table.content(id) : memory;
+        if (bits == null || small == null || small.length != memory.length) {
             return;
         }
+        System.arraycopy(small, 0, memory, 0, memory.length);
         for (int page = 0; page < shape.pages(); page++) {
             byte[] hashes = table.leaves(id, page);
             if (hashes != null && hashes.length == shape.leaves(page) * TreeHash.BYTES) {
@@ -59,7 +61,7 @@ final class Landing implements AutoCloseable {
                 savedPages.set(page);
             }
         }
-        long length = file.length();
+        long length = file == null ? memory.length : file.length();
         BitSet saved = BitSet.valueOf(bits);
         for (int chunk = saved.nextSetBit(0);
                 chunk >= 0 && chunk < shape.chunks();
@@ -120,16 +122,15 @@ final class Landing implements AutoCloseable {
         }
     }
 
-    boolean isFile() {
-        return file != null;
-    }
-
     /** What to write down so that a later fetch can go on from here; good once {@link #sync} has returned. */
     List<SidePut> checkpoint() {
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id, new BlobTable.Head(shape.length(), root, false)));
         pages(puts);
         puts.add(BlobTable.present(id, present.toByteArray()));
+        if (file == null) {
+            puts.add(BlobTable.content(id, memory.clone()));
+        }
         return puts;
     }
 

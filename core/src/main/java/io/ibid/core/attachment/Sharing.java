@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ final class Sharing {
 
     /** A content that no document here refers to is denied to all: otherwise what was deleted would go on spreading. */
     Verdict judge(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
+        if (fetches.handover.incoming.forwardedTo(link, id) != null) {
+            return Verdict.ALLOWED;
+        }
         try (Published now = published.get()) {
             boolean isRequired = checksPermissions.getAsBoolean();
             if (!isRestricted(link) && !isRequired) {
@@ -83,6 +87,10 @@ final class Sharing {
 
     /** The WANT for a remote peer; null if that peer must not learn of the content. */
     BlobMessage.@Nullable Want want(ChannelLink link, AttachmentId id, int ttl) {
+        DocumentKey offered = fetches.handover.incoming.offeredBy(link, id);
+        if (offered != null) {
+            return new BlobMessage.Want(id, ttl, offered);
+        }
         try (Published now = published.get()) {
             if (!isRestricted(link)) {
                 return new BlobMessage.Want(id, ttl, now.reference(id, collection -> true));
@@ -208,13 +216,27 @@ final class Sharing {
                 return;
             }
         }
-        Reference reference = new Reference(id, vouch.document());
+        recordConfirmation(new Reference(id, vouch.document()), isDurable -> {});
+    }
+
+    /** Confirms a reference, and reports whether that is durable. */
+    void recordConfirmation(Reference reference, Consumer<Boolean> done) {
+        AttachmentId id = reference.id();
+        boolean isMarked;
+        try (Published now = published.get()) {
+            isMarked = ReferenceTrust.isUnconfirmed(now.image(), id, reference.document());
+        }
+        if (!isMarked) {
+            done.accept(true);
+            return;
+        }
         confirming.add(reference);
         writer.submit(head -> head.localState(List.of(ReferenceTrust.confirmation(reference))), decided -> {
             confirming.remove(reference);
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.warn("Cannot record that a reference to attachment {} is confirmed: {}", id, cause.getMessage());
             }
+            done.accept(!(decided instanceof Decided.Failed));
         });
         fetches.announce(id);
     }

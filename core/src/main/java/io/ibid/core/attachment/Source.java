@@ -23,6 +23,10 @@ final class Source {
     final Map<Integer, Pieces> asked = new TreeMap<>();
 
     int askedPage = -1;
+
+    /** Whether its last response was a HAVE, even one without chunks: a relay sends that once it has found the content. */
+    boolean hasFound;
+
     /** Chunks that have come and are not verified yet: more is asked of it only as it turns out to be honest. */
     int checking;
 
@@ -37,20 +41,31 @@ final class Source {
         private final int length;
         private byte[] bytes = new byte[0];
         private int filled;
+        private boolean isAnswered;
 
-        Pieces(int length, long askedMs) {
+        /** @param earlier what an interrupted request for the chunk has brought, or null */
+        Pieces(int length, long askedMs, @Nullable Pieces earlier) {
             this.length = length;
             this.askedMs = askedMs;
+            if (earlier != null) {
+                bytes = earlier.bytes;
+                filled = earlier.filled;
+            }
+        }
+
+        int filled() {
+            return filled;
         }
 
         /** Takes the next piece; gives the chunk in one piece when it is whole. */
         BlobMessage.@Nullable Data add(BlobMessage.Data piece) {
-            if (filled == 0 && piece.offset() > 0) {
+            if (!isAnswered && piece.offset() != filled) {
                 return null; // the rest of the answer to an earlier request, which was given up
             }
             if (piece.offset() != filled || piece.length() == 0 || piece.length() > length - filled) {
                 throw new MalformedException("a piece of a chunk that does not follow the one before");
             }
+            isAnswered = true;
             if (piece.length() == length) {
                 return piece;
             }
@@ -75,6 +90,10 @@ final class Source {
 
     boolean offersAnything() {
         return offered == null || !offered.isEmpty();
+    }
+
+    boolean offersAll() {
+        return offered == null;
     }
 
     boolean offers(int chunk) {

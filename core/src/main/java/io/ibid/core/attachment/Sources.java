@@ -35,8 +35,20 @@ final class Sources {
         taken = (BitSet) chunks.clone();
     }
 
-    boolean offerAnything() {
-        return byPeer.values().stream().anyMatch(Source::offersAnything);
+    boolean hasAnyFound() {
+        return byPeer.values().stream().anyMatch(source -> source.hasFound);
+    }
+
+    /**
+     * Whether the remote peer must get the WANT again. Renewals could fill a slow link, so they stop while a source has the whole content,
+     * except to the sources that owe a response.
+     */
+    boolean needsWant(AttachmentPeer peer) {
+        Source source = byPeer.get(peer);
+        if (source != null && source.hasFound) {
+            return peer.isWantOld(id) && !(source.offersAll() && source.isIdle());
+        }
+        return byPeer.values().stream().noneMatch(other -> other.offersAll() && !other.isStalled(all.now()));
     }
 
     boolean isLiar(AttachmentPeer peer) {
@@ -59,6 +71,7 @@ final class Sources {
             }
         }
         source.offers(chunks);
+        source.hasFound = true;
     }
 
     /** Whether it was a source. */
@@ -80,11 +93,15 @@ final class Sources {
     void rest(Source source) {
         release(source);
         source.offers(new BitSet());
+        source.hasFound = false;
     }
 
+    /** A stalled source still has the requests and would answer them twice, so it keeps them unless others can use their places. */
     void restStalled() {
         for (Source source : byPeer.values()) {
-            if (source.isStalled(all.now())) {
+            if (source.isStalled(all.now())
+                    && (all.isFull()
+                            || byPeer.values().stream().anyMatch(other -> other != source && other.offersAnything()))) {
                 rest(source);
             }
         }
@@ -97,7 +114,10 @@ final class Sources {
 
     private void release(Source source) {
         source.asked.keySet().forEach(taken::clear);
-        all.released(source.asked.size() + (source.askedPage < 0 ? 0 : 1));
+        source.asked.forEach((chunk, pieces) -> all.partialChunks.keep(source.peer, id, chunk, pieces));
+        int requests = source.asked.size() + (source.askedPage < 0 ? 0 : 1);
+        all.released(requests);
+        source.peer.requests.remove(requests);
         source.asked.clear();
         source.askedPage = -1;
         taken.or(present);
@@ -111,10 +131,15 @@ final class Sources {
         taken.clear(chunk);
     }
 
-    /** Asks one source for one more thing, while it has room; whether something was asked. */
-    boolean assignOne(Landing open) {
+    /**
+     * Asks one source for one more thing, while it has room; whether something was asked.
+     *
+     * @param isAwaited whether an application waits for the content, which then never queues behind other fetches
+     */
+    boolean assignOne(Landing open, boolean isAwaited) {
         for (Source source : byPeer.values()) {
-            if (source.offersAnything() && (askPage(open, source) || askChunks(open, source))) {
+            boolean hasRoom = source.peer.requests.hasRoom() || (isAwaited && source.isIdle());
+            if (hasRoom && source.offersAnything() && (askPage(open, source) || askChunks(open, source))) {
                 return true;
             }
         }
@@ -127,14 +152,26 @@ final class Sources {
         }
         for (int page = 0; page < open.shape.pages(); page++) {
             if (!open.leaves.has(page) && !isPageAsked(page)) {
-                source.begins(all.now());
+                begin(source);
                 source.askedPage = page;
-                all.taken();
+                count(source);
                 source.peer.send(new BlobMessage.AskHashes(id, page));
                 return true;
             }
         }
         return false;
+    }
+
+    private void begin(Source source) {
+        source.begins(all.now());
+        if (source.peer.isWantOld(id)) {
+            all.renewWant(source.peer, id);
+        }
+    }
+
+    private void count(Source source) {
+        all.taken();
+        source.peer.requests.add(all.now());
     }
 
     private boolean isPageAsked(int page) {
@@ -147,15 +184,23 @@ final class Sources {
         if (first < 0) {
             return false;
         }
-        source.begins(all.now());
+        Source.Pieces earlier = all.partialChunks.take(source.peer, id, first);
+        begin(source);
         int end = first;
         do {
-            source.asked.put(end, new Source.Pieces(open.shape.chunkBytes(end), all.now()));
+            source.asked.put(end, new Source.Pieces(open.shape.chunkBytes(end), all.now(), earlier));
             taken.set(end);
-            all.taken();
+            count(source);
             end++;
-        } while (end - first < room && !all.isFull() && isFree(open, source, end));
-        source.peer.send(new BlobMessage.Ask(id, new BlobMessage.Range(first, end - first)));
+        } while (earlier == null
+                && end - first < room
+                && !all.isFull()
+                && source.peer.requests.hasRoom()
+                && isFree(open, source, end));
+        source.peer.send(
+                earlier == null
+                        ? new BlobMessage.Ask(id, new BlobMessage.Range(first, end - first))
+                        : new BlobMessage.AskRest(id, first, earlier.filled()));
         return true;
     }
 

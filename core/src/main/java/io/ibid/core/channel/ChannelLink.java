@@ -29,6 +29,11 @@ public interface ChannelLink {
     /** Whether the remote peer relays circuits and, if it is a server, accepts reports of the mesh. */
     boolean supportsRouting();
 
+    /** Whether the remote peer answers offers of attachments with receipts, and sends the rest of a chunk. */
+    default boolean sendsReceipts() {
+        return false;
+    }
+
     /** Whether this side dialled, and so chose the remote peer. */
     boolean isDialler();
 

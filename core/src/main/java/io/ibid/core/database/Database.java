@@ -102,12 +102,20 @@ public final class Database {
         sync.systemCollections().forEach(store::register);
         requests.systemCollections().forEach(store::register);
         store.register(statements.systemCollection());
+        BlobTable contents = new BlobTable(env.durable());
         this.attachments = new Attachments(
                 env,
-                new BlobTable(env.durable()),
+                contents,
                 publisher::snapshotForSessions,
                 writer,
-                () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS));
+                () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS),
+                new ContentDestinations(
+                        config.sync().isServer(), sync, () -> presence().graph()));
+        publisher.listen(attachments::onCommit);
+        publisher.listen(commit -> ForbiddenRemains.eraseAfter(
+                commit, sync.access().login().grant().permissions(), env.durable()));
+        sync.status().undelivered().add(new ContentWork(sync, attachments, contents));
+        store.register(attachments.missing());
         this.presence = new Presence(
                 config.sync().peerKey(),
                 config.sync().isServer(),

@@ -1,5 +1,7 @@
 package io.ibid.core.storage;
 
+import java.util.List;
+
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
  *
@@ -20,6 +22,9 @@ public interface Storage extends AutoCloseable {
 
     /** Returns once every batch whose {@link #write} returned before this call is on disk. */
     void sync();
+
+    /** Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Any thread; does not block. */
+    default void erase(List<byte[]> keyPrefixes) {}
 
     /** How many times {@link #sync} has made a log durable since open, as the backend itself counts it. */
     long syncs();

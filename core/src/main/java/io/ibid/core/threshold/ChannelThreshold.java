@@ -21,6 +21,10 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_GRACE_MS(Range.limit(600_000)),
     /** The time for which the fetched part of an attachment is kept while no fetch continues it. */
     ATTACHMENT_PART_GRACE_MS(Range.limit(24 * 3_600_000L)),
+    /** Undelivered or missing attachments that a system collection lists. */
+    ATTACHMENT_LISTED_ROWS(Range.limit(100_000)),
+    /** Documents that the row of a missing attachment names. */
+    ATTACHMENT_LISTED_DOCUMENTS(Range.limit(100)),
 
     // ---- fetching attachments
 
@@ -42,13 +46,19 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_HASHING_BATCH_CHUNKS(Range.tunable(8, 1, 2)),
     /** Running fetches from which no further one starts on behalf of another peer. */
     ATTACHMENT_RELAYED_FETCHES(Range.limit(256)),
+    /** Interrupted chunks whose beginnings are kept in memory. */
+    ATTACHMENT_PARTIAL_CHUNKS(Range.limit(64)),
+    /** Undelivered attachments that a peer has offered without a receipt yet. */
+    ATTACHMENT_OFFERS_IN_FLIGHT(Range.limit(4)),
+    /** Offers of all remote peers that are being fetched or were forwarded; further ones are declined. */
+    ATTACHMENT_ACCEPTED_OFFERS(Range.limit(256)),
     /** Attachments that are fetched automatically at once. */
     AUTO_FETCH_RUNNING(Range.tunable(32, 1, 3)),
     /** Newly referenced attachments that wait for an automatic fetch; more are found by a sweep of all references. */
     AUTO_FETCH_QUEUED_IDS(Range.tunable(4_096, 1, 4)),
     /** The time for which an automatic fetch waits for an offer before it gives its place to the next. */
     AUTO_FETCH_OFFER_WAIT_MS(Range.limit(3_000)),
-    /** The time without a new chunk after which an automatic fetch gives its place to the next. */
+    /** The time without new data after which an automatic fetch gives its place to the next. */
     AUTO_FETCH_STALL_MS(Range.limit(120_000)),
     /** The longest pause before all peers are asked again for the attachments that are still missing. */
     AUTO_FETCH_RETRY_MAX_MS(Range.limit(600_000)),

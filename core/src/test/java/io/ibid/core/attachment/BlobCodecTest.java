@@ -3,6 +3,9 @@ package io.ibid.core.attachment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.store.image.UndeliveredContents.Version;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
@@ -24,6 +27,8 @@ class BlobCodecTest {
     private static final DocumentKey KEY = new DocumentKey("cars", DocumentId.of(Value.of("c")));
     private static final String HEAD = "0210";
     private static final String ID_HEX = HexFormat.of().formatHex(ID.bytes());
+    private static final BlobMessage OFFER = new BlobMessage.Offer(
+            ID, KEY, 5, new byte[TreeHash.BYTES], new Version(new Dot(7, Actor.ZERO)), 4, true, false, true);
 
     static List<BlobMessage> messages() {
         return List.of(
@@ -37,6 +42,9 @@ class BlobCodecTest {
                         700_000,
                         new byte[TreeHash.BYTES],
                         List.of(new BlobMessage.Range(0, 3), new BlobMessage.Range(5, 1))),
+                OFFER,
+                new BlobMessage.Receipt(ID, KEY, BlobMessage.Receipt.Outcome.OBSOLETE),
+                new BlobMessage.AskRest(ID, 300, 16_384),
                 new BlobMessage.AskHashes(ID, 7),
                 new BlobMessage.Hashes(ID, 7, new byte[64], new byte[32]),
                 new BlobMessage.Ask(ID, new BlobMessage.Range(300, 4)),
@@ -62,6 +70,13 @@ class BlobCodecTest {
                 .isEqualTo(HEAD + "04" + ID_HEX + "e0dc2a" + "00".repeat(32) + "01" + "02" + "0003" + "0201");
         assertThat(hex(new BlobMessage.Data(ID, 300, 16_384, new byte[] {0, 1, 2, 3}, 1, 3)))
                 .isEqualTo(HEAD + "08" + ID_HEX + "ac02" + "808001" + "03010203");
+        String document = "0463617273" + "026163";
+        assertThat(hex(OFFER))
+                .isEqualTo(HEAD + "c265" + ID_HEX + document + "05" + "00".repeat(32) + "0000000000000007"
+                        + "00".repeat(16) + "04" + "05");
+        assertThat(hex(new BlobMessage.Receipt(ID, KEY, BlobMessage.Receipt.Outcome.OBSOLETE)))
+                .isEqualTo(HEAD + "c32b" + ID_HEX + document + "02");
+        assertThat(hex(new BlobMessage.AskRest(ID, 300, 16_384))).isEqualTo(HEAD + "c427" + ID_HEX + "ac02" + "808001");
     }
 
     private static String hex(BlobMessage message) {

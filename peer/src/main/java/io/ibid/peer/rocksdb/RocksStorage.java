@@ -9,6 +9,7 @@ import io.ibid.peer.disk.DurableDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class RocksStorage implements Storage {
     private final RocksDB database;
     private final Writes writes;
     private final Reclaimer reclaimer;
+    private final Eraser eraser;
     private final Gate gate;
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
 
@@ -92,6 +94,8 @@ public final class RocksStorage implements Storage {
         }
         reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
         reclaimer.opened();
+        eraser = new Eraser(this.directory, database, this::checkpoint);
+        eraser.opened();
     }
 
     private void prepareDirectory() {
@@ -143,7 +147,12 @@ public final class RocksStorage implements Storage {
         change(writes::sync);
     }
 
-    /** For the reclaimer, which stays outside the gate: closing stops it by itself. */
+    @Override
+    public void erase(List<byte[]> keyPrefixes) {
+        eraser.erase(keyPrefixes);
+    }
+
+    /** For the reclaimer and the eraser, which stay outside the gate: closing stops them by itself. */
     private void checkpoint() {
         checkWritable();
         run(writes::checkpoint);
@@ -204,9 +213,11 @@ public final class RocksStorage implements Storage {
         try (settings;
                 database;
                 writes;
-                reclaimer) {
+                reclaimer;
+                eraser) {
             if (!hasFailed && lifetime == Lifetime.DURABLE) {
                 writes.checkpoint();
+                eraser.finish();
                 reclaimer.finish();
             }
         } catch (IOException cause) {
@@ -223,6 +234,7 @@ public final class RocksStorage implements Storage {
 
     void closed(RocksSnapshot snapshot) {
         reclaimer.snapshotClosed();
+        eraser.snapshotClosed();
         snapshots.remove(snapshot);
     }
 

@@ -4,6 +4,7 @@ import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import java.util.List;
 
 /**
  * A storage with a cache of what is read in some of its tables. Writes and syncs go to the storage itself; snapshots show exactly what its own
@@ -42,6 +43,11 @@ public final class CachedStorage implements Storage {
     @Override
     public void sync() {
         storage.sync();
+    }
+
+    @Override
+    public void erase(List<byte[]> keyPrefixes) {
+        storage.erase(keyPrefixes);
     }
 
     @Override

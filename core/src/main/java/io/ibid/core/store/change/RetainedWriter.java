@@ -6,6 +6,7 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Size;
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Record;
@@ -45,6 +46,7 @@ final class RetainedWriter {
         Record now = Record.read(base.names(), base.ablation(), stored, key, value);
         replaced(key, before.get(key), now);
         ReferenceTrust.retain(base, batch, now);
+        new UndeliveredContents(base).write(batch, commit, base.record(key), now, true);
     }
 
     /** Drops the document's copy, if there is one. */

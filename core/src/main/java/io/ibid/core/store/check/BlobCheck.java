@@ -4,6 +4,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -23,9 +24,8 @@ final class BlobCheck {
     }
 
     void entry(byte[] key, byte[] value) {
-        AttachmentId id = BlobTable.idOf(key);
         if (key[1] == Keys.REFERENCE) {
-            reference(key, id);
+            reference(key, BlobTable.idOf(key));
             return;
         }
         ByteReader in = new ByteReader(value);
@@ -39,12 +39,15 @@ final class BlobCheck {
         switch (key[1]) {
             case Keys.BLOB_HEAD -> BlobTable.Head.decode(in);
             case Keys.UNCONFIRMED -> ReferenceTrust.referenceOf(key);
+            case Keys.UNDELIVERED_BY_CONTENT, Keys.UNDELIVERED_BY_DOCUMENT, Keys.UNDELIVERED_BY_COMMIT ->
+                UndeliveredContents.Entry.read(in);
+            case Keys.UNDELIVERED_AUDIT -> in.expectEnd();
             case Keys.BLOB_LEAVES, Keys.BLOB_CONTENT, Keys.BLOB_PRESENT, Keys.UPLOAD ->
                 check.expect(
-                        image.snapshot().get(Keys.attachment(Keys.BLOB_HEAD, id)) != null,
+                        image.snapshot().get(Keys.attachment(Keys.BLOB_HEAD, BlobTable.idOf(key))) != null,
                         TABLE,
                         key,
-                        "there is no header for the attachment " + id);
+                        "there is no header for the attachment " + BlobTable.idOf(key));
             default -> check.add(TABLE, key, "its kind is unknown");
         }
     }

@@ -119,6 +119,11 @@ public final class BlobTable {
         return value(Keys.attachment(Keys.BLOB_PRESENT, id));
     }
 
+    /** Makes the bytes of small contents that were removed leave the storage's files. */
+    public void eraseRemovedContents() {
+        storage.erase(List.of(Keys.attachments(Keys.BLOB_CONTENT)));
+    }
+
     private byte @Nullable [] value(byte[] key) {
         try (Snapshot snapshot = storage.snapshot()) {
             byte[] value = snapshot.get(key);

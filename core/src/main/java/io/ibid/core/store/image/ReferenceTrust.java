@@ -121,17 +121,25 @@ public final class ReferenceTrust {
             Set<AttachmentId> after,
             boolean isTrusted) {
         for (AttachmentId id : before) {
-            if (!after.contains(id) && isUnconfirmed(base, id, document)) {
+            if (!after.contains(id) && isUnconfirmed(base, id, document) && !isUndelivered(base, id, document)) {
                 batch.remove(markKey(id, document));
             }
         }
         for (AttachmentId id : after) {
-            if (!before.contains(id) && !isTrusted) {
+            if (before.contains(id) || isUndelivered(base, id, document)) {
+                continue;
+            }
+            if (!isTrusted) {
                 batch.put(markKey(id, document), MARK);
-            } else if (!before.contains(id) && isUnconfirmed(base, id, document)) {
+            } else if (isUnconfirmed(base, id, document)) {
                 batch.remove(markKey(id, document)); // left by a transaction that added the token and removed it again
             }
         }
+    }
+
+    /** An undelivered token outlives the eviction of its document, and so does its state. */
+    private static boolean isUndelivered(Image base, AttachmentId id, DocumentKey document) {
+        return new UndeliveredContents(base).get(id, document) != null;
     }
 
     /** Keeps the marks of an evicted document for its retained copy. */

@@ -112,13 +112,24 @@ public final class References {
     }
 
     /**
-     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy. Reads one row for each
-     * collection that it skips.
+     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy or
+     * by an undelivered token. Reads one row for each collection that it skips.
      */
     public static @Nullable DocumentKey first(
             Image image, AttachmentId id, Predicate<String> collections, Predicate<DocumentKey> documents) {
         DocumentKey stored = first(image, Keys.attachment(Keys.REFERENCE, id), collections, documents);
-        return stored == null ? first(image, RetainedKeys.references(id), collections, documents) : stored;
+        if (stored != null) {
+            return stored;
+        }
+        DocumentKey retained = first(image, RetainedKeys.references(id), collections, documents);
+        if (retained != null) {
+            return retained;
+        }
+        UndeliveredContents.Entry undelivered = new UndeliveredContents(image)
+                .first(
+                        id,
+                        entry -> collections.test(entry.document().collection()) && documents.test(entry.document()));
+        return undelivered == null ? null : undelivered.document();
     }
 
     private static @Nullable DocumentKey first(

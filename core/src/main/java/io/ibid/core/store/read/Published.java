@@ -14,6 +14,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -181,6 +182,7 @@ public final class Published implements AutoCloseable {
     /** Whether this document has a token of this content. */
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)
+                || new UndeliveredContents(image()).get(id, key) != null
                 || References.of(retained().get(key)).contains(id);
     }
 

@@ -194,6 +194,10 @@ public final class Keys {
     public static final byte REFERENCE = 4;
     public static final byte UNCONFIRMED = 5;
     public static final byte UPLOAD = 6;
+    public static final byte UNDELIVERED_BY_CONTENT = 7;
+    public static final byte UNDELIVERED_BY_DOCUMENT = 8;
+    public static final byte UNDELIVERED_BY_COMMIT = 9;
+    public static final byte UNDELIVERED_AUDIT = 10;
 
     /** What all keys of a kind begin with. */
     public static byte[] attachments(byte kind) {

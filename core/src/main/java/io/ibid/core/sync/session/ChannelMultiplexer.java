@@ -10,6 +10,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
@@ -97,6 +98,11 @@ final class ChannelMultiplexer {
         @Override
         public boolean supportsRouting() {
             return peer.supportsRouting();
+        }
+
+        @Override
+        public boolean sendsReceipts() {
+            return (peer.capabilities() & Message.Hello.RECEIPTS) != 0;
         }
 
         @Override

@@ -86,6 +86,7 @@ final class Handshake {
                 | Message.Hello.LARGE_VECTORS
                 | Message.Hello.RANKED_LINKS
                 | Message.Hello.ROUTING
+                | Message.Hello.RECEIPTS
                 | Message.Hello.RESUMES
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)

@@ -75,6 +75,8 @@ public sealed interface Message {
         public static final long RANKED_LINKS = 2048;
         /** The peer relays circuits. A server accepts the presence records of its devices. */
         public static final long ROUTING = 512;
+        /** The peer answers offers of attachments with receipts, and sends the rest of a chunk. */
+        public static final long RECEIPTS = 32768;
         /** Every transfer resumes: lane 0 has checkpoints, and {@link Staged} and {@link Reuse} are understood. */
         public static final long RESUMES = 4096;
         /** Entries may carry a server's signature, which the peer verifies and passes on. A server signs. */

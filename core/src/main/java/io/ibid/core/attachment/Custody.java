@@ -1,0 +1,180 @@
+package io.ibid.core.attachment;
+
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredContents.Entry;
+import io.ibid.core.store.image.UndeliveredContents.Version;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Adds the {@link UndeliveredContents} that no local commit adds, and removes those that are delivered. Loop only.
+ *
+ * <ul>
+ *   <li>A content that arrives from a device may have its last copy here, so a relay or a regional server answers for it too.
+ *   <li>An <i>audit</i> treats every content as undelivered, because nobody knows better: in a folder of an earlier release, and for a
+ *       server's store that this one has not met, as after a restore.
+ * </ul>
+ */
+final class Custody {
+    private static final Logger log = Logs.of(Custody.class);
+
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final Destinations destinations;
+    private final Consumer<AttachmentId> discard;
+
+    /** The audits that found no content. They are written with the first one, so that a store without attachments writes nothing. */
+    private final SortedSet<byte[]> emptyAudits = new TreeSet<>(Arrays::compare);
+
+    /** @param discard deletes a content that nothing needs */
+    Custody(Supplier<Published> published, Writer writer, Destinations destinations, Consumer<AttachmentId> discard) {
+        this.published = published;
+        this.writer = writer;
+        this.destinations = destinations;
+        this.discard = discard;
+    }
+
+    /** Audits the contents once for each occasion, and then calls back. */
+    void audit(byte[] occasion, Inventory inventory, Runnable done) {
+        try (Published now = published.get()) {
+            if (new UndeliveredContents(now.image()).wasAudited(occasion)) {
+                return;
+            }
+        }
+        if (inventory.table.heads(null, 1).isEmpty()) {
+            emptyAudits.add(occasion);
+            return;
+        }
+        writer.submit(head -> audit(head, occasion), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn("Recording which attachments a server may lack failed: {}", cause.getMessage());
+            }
+            done.run();
+        });
+    }
+
+    /** Holds the write lock throughout, so that no eviction gets ahead of it. */
+    private static Change audit(Head head, byte[] occasion) {
+        Published newest = head.newest();
+        List<SidePut> puts = new ArrayList<>(List.of(UndeliveredContents.audit(occasion)));
+        AttachmentId last = null;
+        List<BlobTable.Entry> page;
+        do {
+            page = BlobTable.heads(newest.image().snapshot(), last, ATTACHMENT_SCAN_ROWS.intValue());
+            for (BlobTable.Entry content : page) {
+                last = content.id();
+                if (content.head().isWhole()) {
+                    addEntries(newest, content.id(), DocumentKey::isUserCollection, puts);
+                }
+            }
+        } while (ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
+        return head.localState(puts);
+    }
+
+    /** Adds an entry for each confirmed token of the content in an accepted collection. */
+    private static void addEntries(
+            Published newest, AttachmentId id, Predicate<String> collections, List<SidePut> puts) {
+        UndeliveredContents entries = new UndeliveredContents(newest.image());
+        References.first(newest.image(), id, collections, document -> {
+            Record record = newest.recordOrRetained(document);
+            if (record != null
+                    && entries.get(id, document) == null
+                    && !ReferenceTrust.isUnconfirmed(newest.image(), id, document)) {
+                puts.addAll(new Entry(id, document, 0, Version.of(record.vv())).puts());
+            }
+            return false;
+        });
+    }
+
+    /**
+     * Writes the rows of a content that has become whole, together with its entries.
+     *
+     * @param isOnServer whether a server is known to have it
+     * @param offers the accepted offers of the content, whose documents need not be here
+     */
+    void store(
+            AttachmentId id,
+            List<SidePut> rows,
+            boolean isOnServer,
+            List<BlobMessage.Offer> offers,
+            Consumer<Decided> done) {
+        Predicate<String> passesOn = collection ->
+                !isOnServer && destinations.isExpected(collection) && !destinations.endsAtPeer(collection);
+        List<SidePut> audits =
+                emptyAudits.stream().map(UndeliveredContents::audit).toList();
+        writer.submit(
+                head -> {
+                    UndeliveredContents entries =
+                            new UndeliveredContents(head.newest().image());
+                    List<SidePut> added = new ArrayList<>();
+                    addEntries(head.newest(), id, passesOn, added);
+                    for (BlobMessage.Offer offer : offers) {
+                        DocumentKey document = offer.document();
+                        if (offer.isConfirmed()
+                                && passesOn.test(document.collection())
+                                && entries.get(id, document) == null) {
+                            added.addAll(new Entry(id, document, 0, offer.version()).puts());
+                        }
+                    }
+                    List<SidePut> puts = new ArrayList<>(rows);
+                    puts.addAll(audits);
+                    puts.addAll(added);
+                    return added.isEmpty() ? head.beside(puts) : head.localState(puts);
+                },
+                done);
+    }
+
+    /** Removes the entry, unless the token was added again meanwhile. A content that this peer may not read goes with its last entry. */
+    void release(Entry entry, Runnable done) {
+        writer.submit(
+                head -> entry.equals(new UndeliveredContents(head.newest().image()).get(entry.id(), entry.document()))
+                        ? head.localState(entry.removals())
+                        : Change.NOTHING,
+                decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause)) {
+                        log.warn(
+                                "Recording the delivery of attachment {} failed and will be retried: {}",
+                                entry.id(),
+                                cause.getMessage());
+                    } else if (!destinations.mayRead(entry.document())) {
+                        discard.accept(entry.id());
+                    }
+                    done.run();
+                });
+    }
+
+    /** Whether the content is here only for the delivery of documents that this peer's login may not read. */
+    boolean hides(AttachmentId id) {
+        try (Published now = published.get()) {
+            return References.exist(now.image(), id)
+                    && References.first(
+                                    now.image(),
+                                    id,
+                                    collection -> true,
+                                    document -> destinations.mayRead(document) || now.record(document) != null)
+                            == null;
+        }
+    }
+}

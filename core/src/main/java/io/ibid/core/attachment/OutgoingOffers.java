@@ -1,0 +1,280 @@
+package io.ibid.core.attachment;
+
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_OFFERS_IN_FLIGHT;
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_PEER_WANTS;
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
+
+import io.ibid.core.attachment.BlobMessage.Receipt;
+import io.ibid.core.env.Timers;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
+import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredContents.Entry;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Offers this store's undelivered contents, a few at a time and the oldest first, until a receipt says that they have arrived. The remote
+ * peer fetches an offered content as it fetches any other. Loop only.
+ *
+ * <p>A <i>round</i> scans all entries. It pauses, with exponential backoff, at its end and after several declined offers. A remote peer that
+ * ends a fetch is asked for a receipt at once.
+ *
+ * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the whole content serves as the receipt.
+ */
+final class OutgoingOffers {
+    private static final long PAUSE_MS_MIN = 50;
+    private static final long PAUSE_MS_MAX = 10_000;
+
+    /** Keeps the rounds over many entries that nobody takes to a small share of the loop. */
+    private static final long PAUSE_MS_PER_ENTRY = 5;
+
+    private final Fetches fetches;
+    private final Supplier<Published> published;
+    private final Destinations destinations;
+    private final Routes routes;
+    private final Custody custody;
+
+    /** The offers without a receipt, and those whose entries are being removed. */
+    private final SortedMap<Reference, Pending> pending = new TreeMap<>();
+
+    /** The contents that a remote peer has stopped fetching, so that it probably has them. */
+    private final SequencedMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
+
+    private @Nullable Entry position;
+
+    /** The entries that this round has read. */
+    private long scanned;
+
+    private Timers.@Nullable Timer pause;
+    private long pauseMs = PAUSE_MS_MIN;
+    private int declinedSincePause;
+
+    /** Counts the pauses after declined offers, and so rotates among the remote peers that could take a content. */
+    private int rotation;
+
+    private sealed interface Pending {}
+
+    private record Offered(Entry entry, AttachmentPeer peer) implements Pending {}
+
+    private record Releasing() implements Pending {}
+
+    OutgoingOffers(
+            Fetches fetches, Supplier<Published> published, Destinations destinations, Routes routes, Custody custody) {
+        this.fetches = fetches;
+        this.published = published;
+        this.destinations = destinations;
+        this.routes = routes;
+        this.custody = custody;
+    }
+
+    // ---- events
+
+    /** There may be a new entry, or a new way for one. */
+    void wake() {
+        if (pause == null || pauseMs > 2 * PAUSE_MS_MIN) {
+            pauseMs = PAUSE_MS_MIN;
+            pause();
+        }
+    }
+
+    void disconnected(AttachmentPeer peer) {
+        dropped.values().removeIf(peer::equals);
+        if (pending.values().removeIf(each -> each instanceof Offered offered && offered.peer == peer)) {
+            position = null;
+            wake();
+        }
+    }
+
+    /** @param wasSent whether the remote peer was sent the content's last chunk */
+    void onDrop(AttachmentPeer peer, AttachmentId id, boolean wasSent) {
+        Entry entry = firstEntry(id);
+        if (entry == null) {
+            return;
+        }
+        if (wasSent && isReleasedServer(peer) && !destinations.mayRead(entry.document())) {
+            release(entry); // it would answer no WANT of this login
+        } else if (!pending.containsKey(entry.reference()) && !ATTACHMENT_PEER_WANTS.isReachedBy(dropped.size())) {
+            dropped.put(id, peer);
+            proceed();
+        }
+    }
+
+    private boolean isReleasedServer(AttachmentPeer peer) {
+        return !peer.link().sendsReceipts() && routes.isServer(peer.link());
+    }
+
+    private @Nullable Entry firstEntry(AttachmentId id) {
+        try (Published now = published.get()) {
+            return new UndeliveredContents(now.image())
+                    .first(id, entry -> !(pending.get(entry.reference()) instanceof Releasing));
+        }
+    }
+
+    void on(AttachmentPeer peer, Receipt receipt) {
+        if (pending.get(new Reference(receipt.id(), receipt.document())) instanceof Offered offered
+                && offered.peer == peer) {
+            answered(offered, receipt.outcome() != Receipt.Outcome.DECLINED);
+        }
+    }
+
+    /** Takes the HAVE or NONE of a remote peer that sends no receipts. */
+    void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole) {
+        for (Pending each : List.copyOf(pending.values())) {
+            if (each instanceof Offered offered
+                    && offered.peer == peer
+                    && offered.entry.id().equals(id)) {
+                answered(offered, isWhole);
+            }
+        }
+    }
+
+    private void answered(Offered offered, boolean isDone) {
+        if (isDone) {
+            release(offered.entry);
+            return;
+        }
+        pending.remove(offered.entry.reference());
+        if (ATTACHMENT_OFFERS_IN_FLIGHT.isReachedBy(++declinedSincePause) && pause == null) {
+            pause();
+        }
+        proceed();
+    }
+
+    private void release(Entry entry) {
+        pending.put(entry.reference(), new Releasing());
+        custody.release(entry, () -> {
+            pending.remove(entry.reference());
+            proceed();
+        });
+    }
+
+    // ---- rounds
+
+    private void pause() {
+        if (pause != null) {
+            pause.cancel();
+        }
+        pause = fetches.inventory.env.timers().after(pauseMs, () -> {
+            pause = null;
+            rotation += position == null && declinedSincePause > 0 ? 1 : 0;
+            declinedSincePause = 0;
+            proceed();
+        });
+        pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX + scanned * PAUSE_MS_PER_ENTRY);
+    }
+
+    private boolean hasRoom() {
+        return !ATTACHMENT_OFFERS_IN_FLIGHT.isReachedBy(pending.size());
+    }
+
+    private void proceed() {
+        if (fetches.peers().isEmpty()) {
+            return;
+        }
+        try (Published now = published.get()) {
+            UndeliveredContents entries = new UndeliveredContents(now.image());
+            while (hasRoom() && !dropped.isEmpty()) {
+                Map.Entry<AttachmentId, AttachmentPeer> next = dropped.pollFirstEntry();
+                Entry entry = entries.first(next.getKey(), each -> !pending.containsKey(each.reference()));
+                if (entry != null) {
+                    offer(now, entry, next.getValue());
+                }
+            }
+            if (pause == null && hasRoom()) {
+                scan(now, entries);
+            }
+        }
+    }
+
+    /** Reads one page of entries at most, because it runs on the loop. */
+    private void scan(Published now, UndeliveredContents entries) {
+        if (entries.collections().stream().noneMatch(destinations::isExpected)) {
+            position = null;
+            return;
+        }
+        scanned = position == null ? 0 : scanned;
+        List<Entry> page = entries.after(position, ATTACHMENT_SCAN_ROWS.intValue());
+        for (Entry entry : page) {
+            if (!hasRoom()) {
+                return;
+            }
+            position = entry;
+            scanned++;
+            if (!pending.containsKey(entry.reference())) {
+                offer(now, entry, null);
+            }
+        }
+        if (ATTACHMENT_SCAN_ROWS.isReachedBy(page.size())) {
+            pause = fetches.inventory.env.timers().after(PAUSE_MS_MIN, () -> {
+                pause = null;
+                proceed();
+            });
+        } else {
+            position = null;
+            pause();
+        }
+    }
+
+    /** @param fetcher the remote peer that has just fetched the content, or null */
+    private void offer(Published now, Entry entry, @Nullable AttachmentPeer fetcher) {
+        String collection = entry.document().collection();
+        if (!destinations.isExpected(collection)) {
+            return;
+        }
+        boolean endsAtPeer = destinations.endsAtPeer(collection);
+        // Without a server, contents travel only on demand, unless the document has left this device.
+        boolean isDue =
+                destinations.isTokenDelivered(now, entry) && (!endsAtPeer || now.record(entry.document()) == null);
+        boolean isConfirmed = !ReferenceTrust.isUnconfirmed(now.image(), entry.id(), entry.document());
+        List<AttachmentPeer> takers = routes.towardServer(entry.document(), !endsAtPeer);
+        if (endsAtPeer && (isDue || fetcher != null)) {
+            takers = routes.neighbours(entry.document());
+        }
+        if (takers.isEmpty()) {
+            return;
+        }
+        boolean isFetcher = fetcher != null && takers.contains(fetcher);
+        AttachmentPeer peer = fetcher != null && isFetcher ? fetcher : takers.get(rotation % takers.size());
+        // A server needs the document first. An offer to a device reveals the root, which takes a confirmed token.
+        if (routes.isServer(peer.link()) ? !isDue && !isFetcher && entry.commit() > 0 : !isConfirmed) {
+            return;
+        }
+        Content content = fetches.inventory.content(entry.id());
+        if (content == null) {
+            release(entry); // a salvage has dropped the damaged content
+            return;
+        }
+        pending.put(entry.reference(), new Offered(entry, peer));
+        if (peer.link().sendsReceipts()) {
+            peer.send(new BlobMessage.Offer(
+                    entry.id(),
+                    entry.document(),
+                    content.length(),
+                    content.root(),
+                    entry.version(),
+                    BlobCodec.TTL_MAX,
+                    isDue,
+                    isConfirmed,
+                    endsAtPeer));
+        } else {
+            // With a hop to go, the WANT makes an idle peer fetch the content from here.
+            peer.send(
+                    new BlobMessage.Want(entry.id(), isDue && !peer.wantsOther(entry.id()) ? 1 : 0, entry.document()));
+        }
+    }
+
+    void close() {
+        if (pause != null) {
+            pause.cancel();
+        }
+    }
+}

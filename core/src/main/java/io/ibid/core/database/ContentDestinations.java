@@ -1,0 +1,95 @@
+package io.ibid.core.database;
+
+import io.ibid.core.attachment.Destinations;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.Connection;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.SyncEngine;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Tells attachments what sync and presence know about the delivery of documents. Loop only. */
+final class ContentDestinations implements Destinations {
+    private final boolean isServer;
+    private final SyncEngine sync;
+    private final Supplier<PresenceGraph> presence;
+    private @Nullable PresenceGraph searched;
+    private SortedMap<PeerKey, Integer> relays = new TreeMap<>();
+
+    ContentDestinations(boolean isServer, SyncEngine sync, Supplier<PresenceGraph> presence) {
+        this.isServer = isServer;
+        this.sync = sync;
+        this.presence = presence;
+    }
+
+    @Override
+    public boolean isServer() {
+        return isServer;
+    }
+
+    @Override
+    public boolean isExpected(String collection) {
+        return sync.deliveries().isExpected(collection);
+    }
+
+    @Override
+    public boolean endsAtPeer(String collection) {
+        return sync.deliveries().endsAt(false, collection);
+    }
+
+    @Override
+    public boolean isTokenDelivered(Published now, UndeliveredContents.Entry entry) {
+        DocumentKey key = entry.document();
+        Record record = now.record(key);
+        return now.retained().get(key) == null
+                && sync.peers().refusedByServers().stream().noneMatch(refused -> refused.contains(key))
+                && (record == null
+                        || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
+    }
+
+    @Override
+    public boolean mayRead(DocumentKey document) {
+        return sync.access().mayReceive(document);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // presence makes a new graph for each change
+    public SortedMap<PeerKey, Integer> relaysToServer() {
+        PresenceGraph graph = presence.get();
+        if (graph != searched) {
+            searched = graph;
+            relays = search(graph);
+        }
+        return relays;
+    }
+
+    /** A breadth-first search from the peers that have a server. No path leads through this peer, which is no member. */
+    private static SortedMap<PeerKey, Integer> search(PresenceGraph graph) {
+        SortedMap<PeerKey, Integer> found = new TreeMap<>();
+        Queue<PresenceGraph.Member> frontier = new ArrayDeque<>();
+        for (PresenceGraph.Member member : graph.others()) {
+            if (member.hasServer()) {
+                found.put(member.key(), 0);
+                frontier.add(member);
+            }
+        }
+        for (PresenceGraph.Member member = frontier.poll(); member != null; member = frontier.poll()) {
+            int further = found.getOrDefault(member.key(), 0) + 1;
+            for (Connection connection : member.connections()) {
+                PresenceGraph.Member next = graph.member(connection.peer());
+                if (next != null && found.putIfAbsent(next.key(), further) == null) {
+                    frontier.add(next);
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,97 @@
+package io.ibid.core.database;
+
+import io.ibid.core.attachment.Attachments;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.UndeliveredSource;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.image.UndeliveredContents.Entry;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.threshold.ChannelThreshold;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The undelivered contents of attachments, as the status and the waits see them. A server's synced commit stops before the commit that added
+ * such a token. It does not stop for a server of an earlier release, which may never report that it has a content. Any thread.
+ */
+final class ContentWork implements UndeliveredSource {
+    private final SyncEngine sync;
+    private final Attachments attachments;
+    private final BlobTable table;
+
+    ContentWork(SyncEngine sync, Attachments attachments, BlobTable table) {
+        this.sync = sync;
+        this.attachments = attachments;
+        this.table = table;
+    }
+
+    @Override
+    public List<Undelivered> list(Published now) {
+        UndeliveredContents entries = new UndeliveredContents(now.image());
+        List<Undelivered> work = new ArrayList<>();
+        for (String collection : entries.collections()) {
+            if (sync.deliveries().isExpected(collection)
+                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry))) != null) {
+                break;
+            }
+        }
+        return work;
+    }
+
+    private static boolean isFull(List<Undelivered> work, Undelivered next) {
+        work.add(next);
+        return ChannelThreshold.ATTACHMENT_LISTED_ROWS.isReachedBy(work.size());
+    }
+
+    private Undelivered describe(Published now, Entry entry) {
+        BlobTable.Head head = table.head(entry.id());
+        return new Undelivered(
+                Undelivered.Kind.CONTENT,
+                entry.document(),
+                entry.id(),
+                now.record(entry.document()) == null,
+                Undelivered.WAITING,
+                null,
+                head == null ? 0 : head.length());
+    }
+
+    @Override
+    public long syncedUpTo(Published now, boolean isServer) {
+        UndeliveredContents entries = new UndeliveredContents(now.image());
+        long synced = Long.MAX_VALUE;
+        for (String collection : isServer ? awaitedCollections(entries) : List.<String>of()) {
+            Entry oldest = entries.oldest(collection, 1, this::isOfPresentUser);
+            synced = oldest == null ? synced : Math.min(synced, oldest.commit() - 1);
+        }
+        return synced;
+    }
+
+    private boolean isOfPresentUser(Entry entry) {
+        return sync.access()
+                .login()
+                .grant()
+                .permissions()
+                .mayWrite(entry.document().collection(), entry.document().id());
+    }
+
+    @Override
+    public boolean holdsBack(Published now, long commit) {
+        UndeliveredContents entries = new UndeliveredContents(now.image());
+        return commit > 0
+                && awaitedCollections(entries).stream()
+                        .map(collection -> entries.oldest(collection, commit, any -> true))
+                        .anyMatch(entry -> entry != null && entry.commit() == commit);
+    }
+
+    private List<String> awaitedCollections(UndeliveredContents entries) {
+        if (attachments.hasMetServerWithoutReceipts()) {
+            return List.of();
+        }
+        return entries.collections().stream()
+                .filter(collection -> sync.deliveries().isExpected(collection)
+                        && sync.deliveries().endsAt(true, collection))
+                .toList();
+    }
+}

@@ -1,0 +1,45 @@
+package io.ibid.core.database;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.RetainedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Has the storage erase evicted documents that this device's login may not read, so that their text leaves its files. Stateless. */
+final class ForbiddenRemains {
+    /** The tables besides the documents' own that may have held their values. */
+    private static final List<Byte> TABLES = List.of(Keys.INDEX_ENTRIES, RetainedKeys.TABLE, Keys.EVICTED, Keys.PARTS);
+
+    private ForbiddenRemains() {}
+
+    /** The release of a retained copy counts as an eviction too. */
+    static void eraseAfter(Commit commit, Permissions login, Storage storage) {
+        if (!commit.evicts() || commit.collections().stream().allMatch(login::mayReadAll)) {
+            return;
+        }
+        SortedSet<String> collections = new TreeSet<>();
+        for (Touch touch : commit.touched()) {
+            DocumentKey key = touch.key();
+            if (touch.evicted()
+                    && !collections.contains(key.collection())
+                    && DocumentKey.isUserCollection(key.collection())
+                    && !login.mayRead(key.collection(), key.id())) {
+                collections.add(key.collection());
+            }
+        }
+        if (!collections.isEmpty()) {
+            List<byte[]> prefixes = new ArrayList<>();
+            collections.forEach(
+                    name -> prefixes.add(Keys.documents(commit.after().image().collection(name))));
+            TABLES.forEach(table -> prefixes.add(new byte[] {table}));
+            storage.erase(prefixes);
+        }
+    }
+}

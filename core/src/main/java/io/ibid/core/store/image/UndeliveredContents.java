@@ -1,0 +1,275 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attachment contents that this store must still deliver, as of one snapshot. An entry is written with the commit that adds a token, and
+ * counts as a reference even after the document is evicted. It goes when a receipt arrives, when a later version of the document drops the
+ * token, or when the application gives the document up.
+ *
+ * <p>Each entry is stored under three keys with the same value: by content, by document, and by collection and commit. The keys have the
+ * collection's name, so that a transaction can remove an entry of a collection that has no number yet.
+ */
+public final class UndeliveredContents {
+    private final Image image;
+
+    /** The newest event of a version of a document. A later version that lacks the token has dropped it. */
+    public record Version(Dot newest) {
+        public static Version of(VersionVector vv) {
+            Dot newest = Dot.ZERO;
+            for (int i = 0; i < vv.size(); i++) {
+                newest = Dot.max(newest, new Dot(vv.hlc(i), vv.actor(i)));
+            }
+            return new Version(newest);
+        }
+
+        public static Version read(ByteReader in) {
+            return new Version(new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH))));
+        }
+
+        public ByteWriter write(ByteWriter out) {
+            return out.fixed64(newest.hlc()).bytes(newest.actor().bytes());
+        }
+
+        /** Whether the record has seen this version, and has no token of the content. */
+        public boolean isDroppedBy(@Nullable Record record, AttachmentId id) {
+            return record != null
+                    && record.vv().covers(newest)
+                    && !References.of(record).contains(id);
+        }
+    }
+
+    /**
+     * One document's token for an undelivered content.
+     *
+     * @param commit the local commit that added the token, which is not synced until the content is; 0 if no commit waits for it
+     * @param version a version of the document that has the token
+     */
+    public record Entry(AttachmentId id, DocumentKey document, long commit, Version version) {
+        public Reference reference() {
+            return new Reference(id, document);
+        }
+
+        private List<byte[]> keys() {
+            return List.of(contentKey(id, document), documentKey(), commitKey());
+        }
+
+        private byte[] documentKey() {
+            return documentPrefix(document).bytes(id.bytes()).toByteArray();
+        }
+
+        private byte[] commitKey() {
+            return commitPrefix(document.collection(), commit)
+                    .bytes(id.bytes())
+                    .bytes(document.id().orderedKey())
+                    .toByteArray();
+        }
+
+        private ByteWriter write(ByteWriter out) {
+            out.bytes(id.bytes())
+                    .text(document.collection())
+                    .blob(document.id().bytes())
+                    .varint(commit);
+            return version.write(out);
+        }
+
+        /** Reads a stored value behind its commit. */
+        public static Entry read(ByteReader in) {
+            Entry entry = new Entry(
+                    AttachmentId.of(in.bytes(AttachmentId.LENGTH)),
+                    new DocumentKey(in.text(), DocumentId.ofBytes(in.blob())),
+                    in.varint(),
+                    Version.read(in));
+            in.expectEnd();
+            return entry;
+        }
+
+        public List<SidePut> puts() {
+            byte[] value = write(new ByteWriter()).toByteArray();
+            return keys().stream().map(key -> new SidePut(key, value)).toList();
+        }
+
+        public List<SidePut> removals() {
+            return keys().stream().map(key -> new SidePut(key, null)).toList();
+        }
+    }
+
+    public UndeliveredContents(Image image) {
+        this.image = image;
+    }
+
+    // ---- reading
+
+    public @Nullable Entry get(AttachmentId id, DocumentKey document) {
+        byte[] key = contentKey(id, document);
+        byte[] value = image.snapshot().get(key);
+        return value == null ? null : decode(key, value);
+    }
+
+    /** The first accepted entry of a content, or null. */
+    public @Nullable Entry first(AttachmentId id, Predicate<Entry> accepts) {
+        byte[] prefix = Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id);
+        return first(prefix, Keys.after(prefix), accepts);
+    }
+
+    /** The oldest accepted entry of a collection whose commit is at least this one, or null. */
+    public @Nullable Entry oldest(String collection, long fromCommit, Predicate<Entry> accepts) {
+        return first(commitPrefix(collection, fromCommit).toByteArray(), endOf(collection), accepts);
+    }
+
+    /**
+     * The next entries, by collection and then by commit.
+     *
+     * @param last the entry before them; null to start with the first
+     */
+    public List<Entry> after(@Nullable Entry last, int max) {
+        byte[] table = Keys.attachments(Keys.UNDELIVERED_BY_COMMIT);
+        return list(last == null ? table : Keys.after(last.commitKey()), Keys.after(table), max);
+    }
+
+    /** The collections with entries. Reads one row for each. */
+    public List<String> collections() {
+        byte[] table = Keys.attachments(Keys.UNDELIVERED_BY_COMMIT);
+        List<String> collections = new ArrayList<>();
+        Entry next = first(table, Keys.after(table), any -> true);
+        while (next != null) {
+            collections.add(next.document.collection());
+            next = first(endOf(next.document.collection()), Keys.after(table), any -> true);
+        }
+        return collections;
+    }
+
+    /** The entries of one document. */
+    public List<Entry> of(DocumentKey document) {
+        byte[] prefix = documentPrefix(document).toByteArray();
+        return list(prefix, Keys.after(prefix), Integer.MAX_VALUE);
+    }
+
+    private List<Entry> list(byte[] from, byte[] to, int max) {
+        List<Entry> entries = new ArrayList<>();
+        first(from, to, entry -> entries.add(entry) && entries.size() >= max);
+        return entries;
+    }
+
+    private @Nullable Entry first(byte[] from, byte[] to, Predicate<Entry> accepts) {
+        try (Cursor cursor = image.snapshot().scan(from, to, false)) {
+            while (cursor.next()) {
+                Entry entry = decode(cursor.key(), cursor.value());
+                if (accepts.test(entry)) {
+                    return entry;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Entry decode(byte[] key, byte[] value) {
+        return Corruption.read(key, () -> {
+            ByteReader in = new ByteReader(value);
+            in.varint();
+            return Entry.read(in);
+        });
+    }
+
+    // ---- writing
+
+    /**
+     * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its content is here.
+     *
+     * @param localCommit 0 for a version from a remote peer
+     * @param mayHaveTokens false if the new version certainly has none
+     */
+    public void write(Batch batch, long localCommit, @Nullable Record before, Record after, boolean mayHaveTokens) {
+        Set<AttachmentId> old = References.of(before);
+        for (AttachmentId id : old) {
+            Entry entry = get(id, after.key());
+            if (entry != null && entry.version.isDroppedBy(after, id)) {
+                entry.keys().forEach(batch::remove);
+            }
+        }
+        if (localCommit > 0
+                && mayHaveTokens
+                && DocumentKey.isUserCollection(after.key().collection())) {
+            for (AttachmentId id : References.of(after)) {
+                if (!old.contains(id) && BlobTable.isWhole(image.snapshot(), id)) {
+                    add(batch, new Entry(id, after.key(), localCommit, Version.of(after.vv())));
+                }
+            }
+        }
+    }
+
+    /** An entry that an evicted version has left keeps its commit, which still waits for the content. */
+    private void add(Batch batch, Entry added) {
+        Entry earlier = get(added.id, added.document);
+        Entry entry = added;
+        if (earlier != null && earlier.commit > 0) {
+            entry = new Entry(added.id, added.document, earlier.commit, added.version);
+        } else if (earlier != null) {
+            batch.remove(earlier.commitKey());
+        }
+        byte[] value = entry.write(new ByteWriter().varint(added.commit)).toByteArray();
+        entry.keys().forEach(key -> batch.put(key, value));
+    }
+
+    /** Gives up the contents of a document. */
+    public List<SidePut> removals(DocumentKey document) {
+        return of(document).stream().flatMap(entry -> entry.removals().stream()).toList();
+    }
+
+    // ---- audits
+
+    /** Whether entries were made for all contents that were here when the store first met this occasion, such as a server's store. */
+    public boolean wasAudited(byte[] occasion) {
+        return image.snapshot().get(audit(occasion).key()) != null;
+    }
+
+    public static SidePut audit(byte[] occasion) {
+        return new SidePut(start(Keys.UNDELIVERED_AUDIT).bytes(occasion).toByteArray(), new byte[0]);
+    }
+
+    // ---- keys
+
+    private static ByteWriter start(byte kind) {
+        return new ByteWriter().bytes(Keys.attachments(kind));
+    }
+
+    private static byte[] contentKey(AttachmentId id, DocumentKey document) {
+        return start(Keys.UNDELIVERED_BY_CONTENT)
+                .bytes(id.bytes())
+                .text(document.collection())
+                .bytes(document.id().orderedKey())
+                .toByteArray();
+    }
+
+    private static ByteWriter documentPrefix(DocumentKey document) {
+        return start(Keys.UNDELIVERED_BY_DOCUMENT)
+                .text(document.collection())
+                .blob(document.id().bytes());
+    }
+
+    private static ByteWriter commitPrefix(String collection, long commit) {
+        return start(Keys.UNDELIVERED_BY_COMMIT).text(collection).fixed64(commit);
+    }
+
+    private static byte[] endOf(String collection) {
+        return Keys.after(start(Keys.UNDELIVERED_BY_COMMIT).text(collection).toByteArray());
+    }
+}

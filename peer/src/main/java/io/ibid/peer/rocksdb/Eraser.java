@@ -1,0 +1,188 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.FreeSpace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+import org.slf4j.Logger;
+
+/**
+ * Makes removed values leave the files, however few they are: it deletes the journal, and compacts the ranges of their keys.
+ *
+ * <p>A compaction keeps what an open snapshot sees, so it is repeated when such a snapshot closes. A marker file makes the next process finish
+ * the work. Thread-safe; the work runs on a thread of its own.
+ */
+final class Eraser implements AutoCloseable {
+    private static final Logger log = Logs.of(Eraser.class);
+    private static final String MARKER = "erasure-pending";
+    private static final long DELAY_MS = 1_000;
+    private static final long RETRY_MS = 60_000;
+
+    /** Erasing takes at most a tenth of one thread's time, however often it is requested. */
+    private static final int REST_PER_WORK = 9;
+
+    /** What RocksDB reports as the oldest snapshot when none is open. */
+    private static final long NO_SNAPSHOT = 0;
+
+    private final Path directory;
+    private final RocksDB database;
+    private final Runnable checkpoint;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("ibid-erase").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final CompactRangeOptions compaction = new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
+
+    /** The oldest snapshot during the last compaction, if it may have kept removed values. */
+    private volatile long pinningSnapshot = NO_SNAPSHOT;
+
+    private volatile boolean isPending;
+
+    // Confined to the thread.
+    private final SortedSet<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);
+    private long removedUpToSequence;
+    private long delayMs = DELAY_MS;
+    private boolean isScheduled;
+
+    /** @param checkpoint flushes the memtable and deletes the journal */
+    Eraser(Path directory, RocksDB database, Runnable checkpoint) {
+        this.directory = directory;
+        this.database = database;
+        this.checkpoint = checkpoint;
+        thread.setKeepAliveTime(1, TimeUnit.MINUTES);
+        thread.allowCoreThreadTimeOut(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** The marker does not say which keys an earlier process had left to do. */
+    void opened() {
+        if (Files.exists(directory.resolve(MARKER))) {
+            erase(Keys.TABLES.stream().map(table -> new byte[] {table}).toList());
+        }
+    }
+
+    void erase(List<byte[]> keyPrefixes) {
+        isPending = true;
+        thread.execute(() -> {
+            isPending = true;
+            prefixes.addAll(keyPrefixes);
+            removedUpToSequence = database.getLatestSequenceNumber();
+            pinningSnapshot = NO_SNAPSHOT;
+            try {
+                Files.write(directory.resolve(MARKER), new byte[0]);
+            } catch (IOException cause) {
+                log.warn("Recording a pending erasure in the store {} failed: {}", directory, cause.getMessage());
+            }
+            schedule();
+        });
+    }
+
+    void snapshotClosed() {
+        if (pinningSnapshot != NO_SNAPSHOT) {
+            thread.execute(this::schedule);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
+    private void schedule() {
+        if (!isScheduled) {
+            isScheduled = true;
+            thread.schedule(this::run, delayMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void run() {
+        isScheduled = false;
+        try {
+            long oldest = oldestSnapshot();
+            if (prefixes.isEmpty() || (oldest != NO_SNAPSHOT && oldest == pinningSnapshot)) {
+                return;
+            }
+            long startNanos = System.nanoTime();
+            compact();
+            delayMs = Math.max(DELAY_MS, REST_PER_WORK * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            pinningSnapshot = oldest < removedUpToSequence ? oldest : NO_SNAPSHOT;
+            if (pinningSnapshot == NO_SNAPSHOT) {
+                Files.deleteIfExists(directory.resolve(MARKER));
+                prefixes.clear();
+                isPending = false;
+            } else if (oldestSnapshot() != oldest) {
+                schedule();
+            }
+        } catch (IOException | RocksDBException | RuntimeException cause) {
+            if (!compaction.canceled()) {
+                log.warn(
+                        "Erasing removed data from the store {} failed and will be retried: {}",
+                        directory,
+                        cause.getMessage());
+                delayMs = RETRY_MS;
+                schedule();
+            }
+        }
+    }
+
+    private void compact() throws IOException, RocksDBException {
+        if (!Flushes.haveRoom(directory, database)) {
+            throw new IOException("the disk is too full for a flush");
+        }
+        checkpoint.run();
+        for (byte[] from : prefixes) {
+            byte[] to = Keys.after(from);
+            // A compaction that fills the disk would make RocksDB refuse writes.
+            long neededBytes = 2 * bytesBetween(from, to);
+            if (FreeSpace.of(directory) < neededBytes) {
+                throw new IOException("the compaction needs " + neededBytes + " free bytes");
+            }
+            database.compactRange(database.getDefaultColumnFamily(), from, to, compaction);
+        }
+    }
+
+    private long bytesBetween(byte[] from, byte[] to) {
+        try (Slice start = new Slice(from);
+                Slice limit = new Slice(to)) {
+            return database.getApproximateSizes(List.of(new Range(start, limit)), SizeApproximationFlag.INCLUDE_FILES)[
+                    0];
+        }
+    }
+
+    private long oldestSnapshot() throws RocksDBException {
+        return database.getLongProperty("rocksdb.oldest-snapshot-sequence");
+    }
+
+    /** Works for a bounded time before the store is closed. */
+    void finish() {
+        if (isPending) {
+            CompletableFuture.runAsync(this::run, thread)
+                    .thenApply(done -> true)
+                    .completeOnTimeout(false, DiskThreshold.RECLAIM_AT_CLOSE_MS.value(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** Cancels a running compaction, and returns once the thread has left RocksDB. */
+    @Override
+    public void close() {
+        try (compaction) {
+            compaction.setCanceled(true);
+            thread.close();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.ibid.server.auth;
+
+import static io.ibid.server.auth.ShopFixture.await;
+import static io.ibid.server.auth.ShopFixture.logIn;
+import static io.ibid.server.auth.ShopFixture.rows;
+import static io.ibid.server.auth.ShopFixture.url;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.Ditto;
+import io.ibid.DittoAttachment;
+import io.ibid.DittoQueryResult;
+import io.ibid.server.RealServer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A till's photos reach a real server although their orders leave the till, through the public SDK. */
+@Tag("slow")
+@Timeout(120)
+class UndeliveredPhotosTest {
+    private static final List<Integer> LENGTHS = List.of(20_000, 300_000, 3_000_000);
+    private static final String NOTE = "a note on a northern order";
+    private static final String PIXELS = "pixels of a northern photo";
+
+    @TempDir
+    Path folder;
+
+    private static void permit(FakeProvider provider, String user, String readable, String writable) {
+        String rules = "{'everything':false,'queriesByCollection':{'orders':['_id.shop == %s']}}";
+        provider.replies(
+                200,
+                "{'authenticated':true,'userID':'" + user + "','expirationSeconds':3600,'permissions':{'read':"
+                        + rules.formatted(readable) + ",'write':" + rules.formatted(writable) + "}}");
+    }
+
+    /** Returns the last commit. */
+    private static long insertOrders(Ditto till) throws IOException {
+        long commit = 0;
+        for (int length : LENGTHS) {
+            byte[] pixels = PIXELS.repeat(length).substring(0, length).getBytes(StandardCharsets.US_ASCII);
+            try (DittoAttachment photo = till.store.newAttachment(new ByteArrayInputStream(pixels));
+                    DittoQueryResult result = till.store.execute(
+                            "INSERT INTO orders DOCUMENTS (:order)",
+                            Map.of(
+                                    "order",
+                                    Map.of("_id", Map.of("shop", 1, "n", length), "note", NOTE, "photo", photo)))) {
+                commit = result.getCommitId();
+            }
+        }
+        return commit;
+    }
+
+    private static void assertHasAllPhotos(RealServer server) {
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(LENGTHS.size());
+        assertThat(rows(server, "SELECT * FROM system:missing_attachments")).isEmpty();
+    }
+
+    @Test
+    void an_evict_keeps_the_photos_and_the_wait_for_the_server_includes_them() throws IOException {
+        try (FakeProvider provider = new FakeProvider();
+                RealServer server = ShopFixture.server(folder, provider)) {
+            permit(provider, "ann", "1", "1");
+            long commit;
+            try (Ditto till = ShopFixture.till(folder, url(server))) {
+                commit = insertOrders(till);
+                rows(till, "EVICT FROM orders WHERE _id.shop = 1");
+            }
+            try (Ditto till = ShopFixture.till(folder, url(server))) {
+                logIn(till);
+                till.sync.start();
+                till.getSync().whenSyncedToServer(commit).toCompletableFuture().join();
+                assertHasAllPhotos(server);
+                await(() ->
+                        rows(till, "SELECT * FROM system:unsynced_evictions").isEmpty());
+            }
+        }
+    }
+
+    @Test
+    void a_login_that_may_not_read_the_orders_delivers_their_photos_and_then_no_file_holds_them() throws IOException {
+        try (FakeProvider provider = new FakeProvider();
+                RealServer server = ShopFixture.server(folder, provider)) {
+            permit(provider, "ann", "1", "1");
+            long commit;
+            try (Ditto till = ShopFixture.till(folder, url(server))) {
+                logIn(till);
+                rows(till, "CREATE INDEX by_note ON orders (note)");
+                commit = insertOrders(till);
+            }
+            assertThat(tillHolds(NOTE) && tillHolds(PIXELS)).isTrue();
+
+            permit(provider, "ann", "2", "1");
+            try (Ditto till = ShopFixture.till(folder, url(server))) {
+                logIn(till);
+                till.sync.start();
+                till.getSync().whenSyncedToServer(commit).toCompletableFuture().join();
+                assertHasAllPhotos(server);
+                await(() -> !tillHolds(NOTE) && !tillHolds(PIXELS));
+            }
+            assertThat(tillHolds(NOTE) || tillHolds(PIXELS)).isFalse();
+        }
+    }
+
+    /** True also while files come and go. Opening a lock file would release the lock, so empty files are skipped. */
+    private boolean tillHolds(String text) {
+        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.size(file) > text.length()
+                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoSuchFileException | UncheckedIOException compacting) {
+            return true;
+        } catch (IOException cause) {
+            throw new UncheckedIOException(cause);
+        }
+    }
+}
