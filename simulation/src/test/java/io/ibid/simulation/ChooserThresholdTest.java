@@ -14,15 +14,24 @@ import static io.ibid.simulation.MeshLab.set;
 import static io.ibid.simulation.MeshLab.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.IdSet;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Rights;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.mesh.CandidateStatus.State;
+import io.ibid.core.mesh.Connection;
+import io.ibid.core.mesh.Presence;
+import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.mesh.SubscriptionSummary;
 import io.ibid.core.mesh.Topic;
 import io.ibid.core.threshold.ChooserThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +43,18 @@ class ChooserThresholdTest {
     void both_sides_of_every_threshold_give_the_right_result() {
         Tuning tiny = Tuning.production()
                 .with(SUMMARY_TOPICS, 2)
+                .with(ChooserThreshold.SUMMARY_RULE_TERMS, 3)
+                .with(ChooserThreshold.RECORD_RIGHTS, 2)
+                .with(ChooserThreshold.REMEMBERED_LOSSES, 3)
                 .with(SOURCE_CANDIDATES, 3)
                 .with(DIAL_STAGGER_MS, 50)
                 .with(DETOUR_HOPS, 3)
                 .with(DECLINED_MS, 100_000);
         try (Tuning.Scope scope = tiny.install()) {
             aLongSummaryLosesItsFiltersFirst();
+            longRulesAreComparedOnlyAsAWhole();
+            aRecordHasRoomForTheRightsOfSomeNeighbors();
+            theLatestLostLinksAreRememberedForAWhile();
             surplusCandidatesAreIgnored();
             aSilentAddressHoldsBackTheNextForAMoment();
             backoffGrowsUntilALinkLasts();
@@ -58,6 +73,73 @@ class ChooserThresholdTest {
         SubscriptionSummary cut = SubscriptionSummary.of(List.of(first, second, Topic.whole("d")));
         assertThat(cut.relays(second)).isFalse();
         assertThat(cut.subscribesTo("c") && cut.subscribesToAllOf("d")).isTrue();
+    }
+
+    private static Permissions ofShops(String shops) {
+        return SimulatedAuthority.permit("c", "_id.shop IN " + shops, "_id.shop IN " + shops);
+    }
+
+    private static void longRulesAreComparedOnlyAsAWhole() {
+        int c = Topic.whole("c").collection();
+        IdSet first = Rights.of(ofShops("[1]")).read().of(c).getFirst();
+        assertThat(Rights.of(ofShops("[1, 2, 3]")).mayRelay(c, first)).isTrue();
+        Rights many = Rights.of(ofShops("[1, 2, 3, 4]"));
+        assertThat(many.mayRelay(c, first)).isFalse();
+        assertThat(many.read().of(c))
+                .singleElement()
+                .matches(ids -> many.mayRelay(c, ids) && !ids.isDisjointFrom(first));
+
+        Rights wide = Rights.of(Permissions.parse("""
+                {"read": {"queriesByCollection": {"a": ["true"], "b": ["true"], "c": ["true"], "d": ["true"], "e": ["true"]}}}
+                """));
+        assertThat(wide.read().of(c)).containsExactly(IdSet.ALL);
+        assertThat(wide.read().of(Topic.whole("e").collection()))
+                .singleElement()
+                .isNotEqualTo(IdSet.ALL);
+    }
+
+    /** A hub with configured links to devices that have these permissions. Returns the hub last. */
+    private static List<SimulatedPeer> star(MeshLab mesh, Permissions... spokes) {
+        List<SimulatedPeer> peers = mesh.peers(spokes.length + 1);
+        for (int i = 0; i < peers.size(); i++) {
+            peers.get(i).logIn(new Grant("user", spokes[i % spokes.length], Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        }
+        peers.subList(0, spokes.length)
+                .forEach(spoke -> database(spoke).sync().connect(peers.getLast().address()));
+        mesh.lab.run(SETTLE_MS);
+        return peers;
+    }
+
+    private static void aRecordHasRoomForTheRightsOfSomeNeighbors() {
+        List<SimulatedPeer> peers = star(new MeshLab(), ofShops("[1]"), ofShops("[2]"), ofShops("[3]"));
+        PresenceGraph graph = database(peers.getFirst()).presence().graph();
+        assertThat(Objects.requireNonNull(graph.member(peers.getLast().peerKey()))
+                        .connections())
+                .extracting(Connection::rights)
+                .containsExactly(null, Rights.of(ofShops("[2]")), null);
+    }
+
+    private static void theLatestLostLinksAreRememberedForAWhile() {
+        MeshLab mesh = new MeshLab();
+        List<SimulatedPeer> peers = star(mesh, Permissions.ALL, Permissions.ALL, Permissions.ALL);
+        Presence hub = database(peers.getLast()).presence();
+        assertThat(hub.history().isNew(peers.getFirst().peerKey())).isFalse();
+        for (SimulatedPeer spoke : peers.subList(0, 3)) {
+            database(spoke).sync().stop();
+            mesh.lab.run(1_000);
+            assertThat(hub.history().withLostLinks(hub.graph()).member(spoke.peerKey()))
+                    .isNotNull();
+        }
+        assertThat(hub.history()
+                        .withLostLinks(hub.graph())
+                        .member(peers.getFirst().peerKey()))
+                .isNull();
+        mesh.lab.run(ChooserThreshold.RECONNECT_MS.value());
+        assertThat(hub.history().withLostLinks(hub.graph())).isEqualTo(hub.graph());
+
+        database(peers.getFirst()).sync().start();
+        mesh.lab.run(1_000);
+        assertThat(hub.history().isNew(peers.getFirst().peerKey())).isTrue();
     }
 
     private static void surplusCandidatesAreIgnored() {

@@ -1,5 +1,9 @@
 package io.ibid.simulation;
 
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Rights;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
@@ -9,11 +13,15 @@ import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.mesh.ChooserSettings;
+import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Neighbor;
+import io.ibid.core.mesh.PeerDetails;
+import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.mesh.SubscriptionSummary;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +46,10 @@ final class ModelMesh {
     private final TreeMap<PeerKey, Peer> byKey = new TreeMap<>();
     private BiPredicate<Integer, Integer> inRange = (a, b) -> true;
     private MeshTopology presence = new MeshTopology(List.of());
+
+    /** The graph as peers of version 0.2 read it. */
+    private MeshTopology presenceWithoutRights = presence;
+
     private long dials;
     private long linkChanges;
     private long linkChangesInPresence;
@@ -55,6 +67,49 @@ final class ModelMesh {
             byKey.put(peer.key, peer);
         }
         discover();
+    }
+
+    /**
+     * What a peer with a login wants and may do.
+     *
+     * @param claimed what it announces; null for a peer of version 0.2, which announces no rights and ignores those of others
+     */
+    record Role(
+            SubscriptionSummary subscriptions,
+            Permissions permissions,
+            @Nullable Permissions claimed) {}
+
+    /** Returns the number of the new peer. */
+    int join(Role role) {
+        join(1);
+        logIn(peers.size() - 1, role);
+        return peers.size() - 1;
+    }
+
+    /** Closes the peer's links, as a new login does. */
+    void logIn(int number, Role role) {
+        Peer peer = peers.get(number);
+        Grant grant = new Grant("user", role.permissions(), Value.Struct.EMPTY, false, 1, Grant.NEVER);
+        peer.disconnectAll("a new login");
+        peer.rights = Rights.of(role.permissions());
+        peer.isReleased = role.claimed() == null;
+        peer.details = new PeerDetails(
+                0,
+                role.subscriptions(),
+                Attestation.of(grant, new byte[0]),
+                false,
+                role.claimed() == null ? null : Rights.of(role.claimed()));
+        peer.chooser.setSubscriptions(role.subscriptions());
+        peer.chooser.setLogin(peer.isReleased ? Grant.UNRESTRICTED : grant);
+    }
+
+    /** The shape of the links among these peers alone. */
+    MeshShape shapeOf(List<Integer> members) {
+        return MeshShape.of(
+                members,
+                peer -> peers.get(peer).links.keySet().stream()
+                        .filter(members::contains)
+                        .toList());
     }
 
     /** Random peers stop. Discovery keeps reporting them until the next {@link #join}. */
@@ -103,19 +158,24 @@ final class ModelMesh {
     private void gossip() {
         if (linkChanges != linkChangesInPresence) {
             linkChangesInPresence = linkChanges;
-            MeshTopology next = new MeshTopology(running().stream()
-                    .map(peers::get)
-                    .map(peer -> new MeshTopology.Node(
-                            peer.key,
-                            peer.neighbors().stream().map(Neighbor::key).toList(),
-                            SubscriptionSummary.NONE))
-                    .toList());
+            MeshTopology next = topology(true);
+            MeshTopology nextWithoutRights = peers.stream().anyMatch(peer -> peer.isReleased) ? topology(false) : next;
             time.after(PRESENCE_US, () -> {
                 presence = next;
+                presenceWithoutRights = nextWithoutRights;
                 peers.forEach(peer -> peer.chooser.meshChanged());
             });
         }
         time.after(PRESENCE_US, this::gossip);
+    }
+
+    private MeshTopology topology(boolean withRights) {
+        return MeshTopology.of(new PresenceGraph(
+                false,
+                List.of(),
+                running().stream()
+                        .map(peer -> peers.get(peer).member(withRights))
+                        .toList()));
     }
 
     void run(long ms) {
@@ -160,13 +220,30 @@ final class ModelMesh {
         private final ConnectionChooser chooser;
         private Runnable onLinksChanged = () -> {};
         private boolean isUp = true;
+        private boolean isReleased;
+        private @Nullable Rights rights;
+        private PeerDetails details = new PeerDetails(0, SubscriptionSummary.NONE, null, false);
 
         Peer() {
             byte[] bytes = new byte[PeerKey.LENGTH];
             random.nextBytes(bytes);
             key = PeerKey.of(bytes);
             announcement = Candidate.onLan(List.of(Integer.toString(number)), key.toString());
-            chooser = new ConnectionChooser(key, this, this, this, this, () -> presence, SETTINGS);
+            chooser = new ConnectionChooser(
+                    key, this, this, this, this, () -> isReleased ? presenceWithoutRights : presence, SETTINGS);
+        }
+
+        PresenceGraph.Member member(boolean withRights) {
+            List<Connection> connections = links.keySet().stream()
+                    .map(peers::get)
+                    .map(other -> new Connection(other.key, "tls", withRights && !isReleased ? other.rights : null))
+                    .toList();
+            return new PresenceGraph.Member(
+                    key,
+                    null,
+                    false,
+                    connections,
+                    withRights ? details : new PeerDetails(0, details.subscriptions(), null, false));
         }
 
         @Override

@@ -145,6 +145,24 @@ class DataDiagnosisTest {
     }
 
     @Test
+    void a_scope_that_excludes_the_server_is_quiet_until_a_device_expects_the_collection_from_it() {
+        Member server = scene.server(folder).start();
+        Member till = scene.peer("till").subscribe(CARS);
+        till.execute("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
+        till.execute("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
+        till.start(server.address()).execute(NEW_CAR);
+        server.awaitCars(1);
+        till.awaitHealthy(1);
+        server.awaitHealthy(1);
+
+        scene.peer("office").subscribe("SELECT * FROM drafts").start(server.address());
+        assertThat(server.awaitCauses(Cause.SYNC_SCOPE))
+                .singleElement()
+                .asString()
+                .contains("does not send \"drafts\"");
+    }
+
+    @Test
     void a_document_that_is_set_aside() {
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.ENTRY_BYTES, 1_000).install()) {

@@ -18,6 +18,7 @@ import java.util.SortedSet;
 final class Condition {
     private static final String ALIAS = "$subject";
 
+    private final String dql;
     private final SubscriptionQuery query;
 
     /**
@@ -28,6 +29,7 @@ final class Condition {
         if (Parser.nestsDeeply(dql)) {
             throw new IbidException(ErrorCode.VALIDATION, "it is nested deeper than " + Parser.SHALLOW + " levels");
         }
+        this.dql = dql;
         Expression parsed = Parser.parseExpression(dql);
         query = SubscriptionQuery.prepare(
                 "SELECT * FROM `" + ALIAS + "` WHERE " + Printer.print(parsed), StatementOptions.FLEXIBLE, arguments);
@@ -54,6 +56,11 @@ final class Condition {
     /** False also if the evaluation fails or exceeds its limits. */
     boolean holdsFor(Value.Struct subject) {
         return query.matches(StructRow.of(subject, query.typing()));
+    }
+
+    /** Parses the condition anew: few callers need the tree, and a server holds many conditions. */
+    Expression expression() {
+        return Parser.parseExpression(dql);
     }
 
     /** Equal for conditions that differ only in spelling. */

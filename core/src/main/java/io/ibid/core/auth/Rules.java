@@ -10,6 +10,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -99,6 +100,16 @@ public final class Rules {
         } catch (IbidException e) {
             throw Permissions.invalid("the rule " + Json.write(rule) + " in " + path + ": " + Condition.causeOf(e));
         }
+    }
+
+    /** The collections that have rules, ascending. */
+    Set<String> collections() {
+        return byCollection.keySet();
+    }
+
+    List<Condition> conditions(String collection) {
+        Entry entry = byCollection.get(collection);
+        return entry == null ? List.of() : entry.conditions();
     }
 
     /** Whether every document of every collection is covered. */

@@ -265,7 +265,7 @@ public final class Database {
     public void setLogin(Login login) {
         sync.setLogin(login);
         presence.setLogin(login);
-        chooser.resetBackoff();
+        chooser.setLogin(login.grant());
         if (evictsForbidden) {
             forbidden.apply(login.grant().permissions());
         }

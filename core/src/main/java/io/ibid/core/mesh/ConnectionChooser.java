@@ -1,5 +1,7 @@
 package io.ibid.core.mesh;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Rights;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
@@ -63,7 +65,7 @@ public final class ConnectionChooser {
     private volatile List<DiscoveredPeer> peers = List.of();
     private volatile long syncGroup;
     private ChooserSettings settings;
-    private SubscriptionSummary subscriptions = SubscriptionSummary.NONE;
+    private Flow.End own = new Flow.End(SubscriptionSummary.NONE, KnownRights.UNRESTRICTED);
     private @Nullable Wakeup wakeup;
 
     /** Counts the calls of {@link #disconnectAll}, so that an attempt can tell whether it began before one. */
@@ -129,15 +131,21 @@ public final class ConnectionChooser {
         resetBackoff();
     }
 
-    /** Dials without regard to earlier failures, because their cause may be gone, as after a new login. */
-    public void resetBackoff() {
+    /** Dials without regard to earlier failures, because their cause may be gone. */
+    private void resetBackoff() {
         peers.forEach(peer -> peer.resetBackoff(clock.monotonicMs()));
         meshChanged();
     }
 
     public void setSubscriptions(SubscriptionSummary summary) {
-        subscriptions = summary;
+        own = new Flow.End(summary, own.rights());
         meshChanged();
+    }
+
+    /** Applies this peer's new login. Dials without regard to earlier failures, because their cause may be gone. */
+    public void setLogin(Grant grant) {
+        own = new Flow.End(own.subscriptions(), KnownRights.own(Rights.ofLogin(grant)));
+        resetBackoff();
     }
 
     /** Closes all discovered links, and those of pending dials when they connect. The rule opens new ones while it has candidates. */
@@ -210,7 +218,7 @@ public final class ConnectionChooser {
     /** Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes dialable. */
     private ConnectionRule consultRule(long nowMs) {
         MeshTopology mesh = topology.get();
-        ConnectionRule rule = new ConnectionRule(self, subscriptions, settings, links.neighbors(), mesh, nowMs);
+        ConnectionRule rule = new ConnectionRule(self, own, settings, links.neighbors(), mesh, nowMs);
         dialing.removeIf(peer -> !peer.isDialing());
         long nextMs = Long.MAX_VALUE;
         for (Map.Entry<String, Map<Candidate, DiscoveredPeer>> source : bySource.entrySet()) {
@@ -302,7 +310,7 @@ public final class ConnectionChooser {
                 return false;
             }
             return !isProbe
-                    || new ConnectionRule(self, subscriptions, settings, links.neighbors(), topology.get(), nowMs)
+                    || new ConnectionRule(self, own, settings, links.neighbors(), topology.get(), nowMs)
                             .wantsLinkTo(key);
         }
 

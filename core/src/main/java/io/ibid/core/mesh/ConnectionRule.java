@@ -3,7 +3,6 @@ package io.ibid.core.mesh;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus.State;
-import io.ibid.core.mesh.MeshPaths.Overlap;
 import io.ibid.core.threshold.ChooserThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Why documents arrive</h2>
  *
- * Only subscribers relay a document. So a peer also dials one that shares a topic with it, unless a path of subscribers joins them.
+ * A peer relays a document only if it subscribes to it, and may read and write it. So a peer also dials one with which it has a {@link
+ * Flow}, unless a path of such relays joins them.
  *
  * <h2>Why the mesh settles</h2>
  *
- * A link is closed only above {@link #TRIM_DEGREE}, and only if it is needed neither for a path nor for a topic. Links that are not needed
+ * A link is closed only above {@link #TRIM_DEGREE}, and only if it is needed neither for a path nor for a flow. Links that are not needed
  * are opened only between peers below that degree. So no move undoes another.
  */
 final class ConnectionRule {
@@ -108,7 +108,7 @@ final class ConnectionRule {
 
     ConnectionRule(
             PeerKey self,
-            SubscriptionSummary subscriptions,
+            Flow.End own,
             ChooserSettings settings,
             List<Neighbor> neighbors,
             MeshTopology topology,
@@ -124,7 +124,7 @@ final class ConnectionRule {
                 .map(Neighbor::key)
                 .toList();
         this.degree = devices.size();
-        this.paths = new MeshPaths(topology, self, subscriptions, devices);
+        this.paths = new MeshPaths(topology, self, own, devices, trimDegree(LinkProfile.LAN) - 1);
         this.meshSize = paths.meshSize();
         this.hasLanRoom = count(LinkProfile.LAN) < settings.limit(LinkProfile.LAN);
         this.hasBluetoothRoom = count(LinkProfile.BLUETOOTH_LE) < settings.limit(LinkProfile.BLUETOOTH_LE);
@@ -217,13 +217,13 @@ final class ConnectionRule {
                 && option.peer().candidate().keyPrefix().isEmpty();
     }
 
-    /** A certain overlap may use the last free link of either peer; a possible one may not. */
+    /** A link that is needed may be the last free one of either peer; one that is only wanted may not. */
     private @Nullable Move overlap() {
         Move needed = first(
-                relayed.stream().filter(option -> paths.isCutOff(option.node(), Overlap.CERTAIN)),
+                relayed.stream().filter(option -> paths.needsLinkTo(option.node())),
                 Comparator.comparing((Option option) -> !isBelowTrimDegree(option))
                         .thenComparing(BEST_FIRST));
-        return needed != null ? needed : best(optional(option -> paths.isCutOff(option.node(), Overlap.POSSIBLE)));
+        return needed != null ? needed : best(optional(option -> paths.wantsLinkTo(option.node())));
     }
 
     private @Nullable Move relief() {
@@ -249,7 +249,7 @@ final class ConnectionRule {
                 optional(option -> paths.hopsTo(option.node()) > hopsMax),
                 Comparator.comparingInt((Option option) -> option.peer().failures())
                         .thenComparingInt(option -> -option.profile().rank())
-                        .thenComparing(option -> !paths.sharesCollectionWith(option.node()))
+                        .thenComparing(option -> !paths.sharesDocumentsWith(option.node()))
                         .thenComparingInt(option -> -paths.hopsTo(option.node()))
                         .thenComparing(BEST_FIRST));
     }
@@ -336,13 +336,13 @@ final class ConnectionRule {
     private Loss lossOfLinkTo(int node) {
         MeshPaths remaining = paths.withoutLinkTo(node);
         int hops = remaining.hopsTo(node);
-        if (hops == MeshTopology.ABSENT || remaining.isCutOff(node, Overlap.CERTAIN)) {
+        if (hops == MeshTopology.ABSENT || remaining.needsLinkTo(node)) {
             return Loss.NEEDED;
         }
         if (ChooserThreshold.DETOUR_HOPS.isExceededBy(hops)) {
             return Loss.LONG_DETOUR;
         }
-        return remaining.isCutOff(node, Overlap.POSSIBLE) ? Loss.POSSIBLE_OVERLAP : Loss.NOTHING;
+        return remaining.wantsLinkTo(node) ? Loss.POSSIBLE_OVERLAP : Loss.NOTHING;
     }
 
     // ---- degrees

@@ -1,6 +1,7 @@
 package io.ibid.core.mesh;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.Flow.Need;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,32 +12,25 @@ import java.util.Map;
  * more recent than the presence graph. Caches its searches, so it serves one decision. Loop only.
  */
 final class MeshPaths {
-    /** How sure it is that two peers have documents for each other, in ascending order. */
-    enum Overlap {
-        NONE,
-        /** They subscribe to one collection with different filters, which may or may not select the same documents. */
-        POSSIBLE,
-        CERTAIN
-    }
-
-    private record TopicPair(Topic own, Topic remote) {}
-
     private final MeshTopology topology;
     private final int self;
-    private final SubscriptionSummary own;
+    private final Flow.End own;
     private final int[] first;
+    private final long pairwiseLinksMax;
     private final int[] hops;
-    private final Map<TopicPair, int[]> relayedHops = new LinkedHashMap<>();
+    private final Map<Flow, int[]> relayedHops = new LinkedHashMap<>();
 
-    MeshPaths(MeshTopology topology, PeerKey self, SubscriptionSummary own, List<PeerKey> neighbors) {
-        this(topology, topology.number(self), own, topology.numbersOf(neighbors));
+    /** @param pairwiseLinksMax how many links a peer must spend on the {@link Need#PAIRWISE} flows of one collection */
+    MeshPaths(MeshTopology topology, PeerKey self, Flow.End own, List<PeerKey> neighbors, long pairwiseLinksMax) {
+        this(topology, topology.number(self), own, topology.numbersOf(neighbors), pairwiseLinksMax);
     }
 
-    private MeshPaths(MeshTopology topology, int self, SubscriptionSummary own, int[] first) {
+    private MeshPaths(MeshTopology topology, int self, Flow.End own, int[] first, long pairwiseLinksMax) {
         this.topology = topology;
         this.self = self;
         this.own = own;
         this.first = first;
+        this.pairwiseLinksMax = pairwiseLinksMax;
         this.hops = topology.hops(first, node -> node != self);
     }
 
@@ -46,7 +40,8 @@ final class MeshPaths {
                 topology,
                 self,
                 own,
-                Arrays.stream(first).filter(node -> node != neighbor).toArray());
+                Arrays.stream(first).filter(node -> node != neighbor).toArray(),
+                pairwiseLinksMax);
     }
 
     /** Returns {@link MeshTopology#ABSENT} if there is no path. */
@@ -75,48 +70,54 @@ final class MeshPaths {
                 .toArray();
     }
 
-    /** Whether this peer and that one are interested in a common collection. */
-    boolean sharesCollectionWith(int node) {
-        for (Topic mine : own.topics()) {
-            for (Topic theirs : topology.subscriptions(node).topics()) {
-                if (overlap(mine, theirs) != Overlap.NONE) {
-                    return true;
-                }
+    /** Whether this peer and that one may have documents for each other. */
+    boolean sharesDocumentsWith(int node) {
+        return !Flow.between(own, topology.end(node)).isEmpty();
+    }
+
+    /** Whether no path carries some documents that this peer and that one may have for each other. */
+    boolean wantsLinkTo(int node) {
+        return Flow.between(own, topology.end(node)).stream().anyMatch(wanted -> !carries(node, wanted.flow()));
+    }
+
+    /** As {@link #wantsLinkTo}, for the documents that are worth the last free link of either peer. */
+    boolean needsLinkTo(int node) {
+        for (Flow.Wanted wanted : Flow.between(own, topology.end(node))) {
+            if (wanted.need() != Need.POSSIBLE
+                    && !carries(node, wanted.flow())
+                    && (wanted.need() == Need.CERTAIN
+                            || mayAddPairwiseLink(node, wanted.flow().collection()))) {
+                return true;
             }
         }
         return false;
     }
 
-    /** Whether this peer and that one have an overlap of this kind that no path carries, because some peer on each does not subscribe. */
-    boolean isCutOff(int node, Overlap kind) {
-        for (Topic mine : own.topics()) {
-            for (Topic theirs : topology.subscriptions(node).topics()) {
-                // The first search is shared by all remote topics, and usually settles the matter.
-                if (overlap(mine, theirs) == kind && !carries(node, mine, mine) && !carries(node, mine, theirs)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    /** A manager who writes the menu must not spend all links on tills that read it. Both ends of a link come to the same answer. */
+    private boolean mayAddPairwiseLink(int node, int collection) {
+        return pairwiseLinks(own, first, collection) < pairwiseLinksMax
+                && pairwiseLinks(topology.end(node), topology.neighbors(node), collection) < pairwiseLinksMax;
     }
 
-    private static Overlap overlap(Topic a, Topic b) {
-        if (a.collection() != b.collection() || (a.filter() == Topic.NONE && b.filter() == Topic.NONE)) {
-            return Overlap.NONE;
-        }
-        boolean areDifferentFilters = a.isFiltered() && b.isFiltered() && !(a.isExact() && a.equals(b));
-        return areDifferentFilters ? Overlap.POSSIBLE : Overlap.CERTAIN;
+    private long pairwiseLinks(Flow.End end, int[] neighbors, int collection) {
+        return Arrays.stream(neighbors)
+                .filter(neighbor -> neighbor != self
+                        && Flow.between(end, topology.end(neighbor)).stream()
+                                .anyMatch(wanted -> wanted.need() == Need.PAIRWISE
+                                        && wanted.flow().collection() == collection))
+                .count();
     }
 
-    /** A document that both topics select passes through a peer that subscribes to either. */
-    private boolean carries(int target, Topic mine, Topic theirs) {
-        int[] relayed = relayedHops.computeIfAbsent(
-                new TopicPair(mine, theirs),
-                pair -> topology.hops(
-                        first,
-                        node -> node != self
-                                && (topology.subscriptions(node).relays(mine)
-                                        || topology.subscriptions(node).relays(theirs))));
-        return relayed[target] != MeshTopology.ABSENT;
+    /** The first search usually settles the matter. */
+    private boolean carries(int target, Flow flow) {
+        return relayedHops(flow.withoutOtherTopic())[target] != MeshTopology.ABSENT
+                || relayedHops(flow)[target] != MeshTopology.ABSENT;
+    }
+
+    private int[] relayedHops(Flow flow) {
+        return relayedHops.computeIfAbsent(
+                flow,
+                key -> topology.hops(
+                        first, node -> node != self && topology.end(node).relays(flow)));
     }
 }

@@ -21,7 +21,7 @@ public final class MeshTopology {
     private final TreeMap<String, PeerKey> byText = new TreeMap<>();
 
     /** @param links the peers that it has a link to; those that are no nodes count only towards its degree */
-    public record Node(PeerKey key, List<PeerKey> links, SubscriptionSummary subscriptions) {}
+    public record Node(PeerKey key, List<PeerKey> links, SubscriptionSummary subscriptions, KnownRights rights) {}
 
     public MeshTopology(List<Node> nodes) {
         this.nodes = nodes;
@@ -31,11 +31,13 @@ public final class MeshTopology {
 
     /** A peer that has not said what it subscribes to is assumed to relay nothing. */
     public static MeshTopology of(PresenceGraph graph) {
+        Map<PeerKey, KnownRights> rights = KnownRights.of(graph);
         return new MeshTopology(graph.others().stream()
                 .map(member -> new Node(
                         member.key(),
                         member.connections().stream().map(Connection::peer).toList(),
-                        Objects.requireNonNullElse(member.subscriptions(), SubscriptionSummary.NONE)))
+                        Objects.requireNonNullElse(member.subscriptions(), SubscriptionSummary.NONE),
+                        Objects.requireNonNull(rights.get(member.key()))))
                 .toList());
     }
 
@@ -59,8 +61,8 @@ public final class MeshTopology {
         return edges[node];
     }
 
-    SubscriptionSummary subscriptions(int node) {
-        return nodes.get(node).subscriptions();
+    Flow.End end(int node) {
+        return new Flow.End(nodes.get(node).subscriptions(), nodes.get(node).rights());
     }
 
     /** Returns a peer whose key begins with this text, or null. */

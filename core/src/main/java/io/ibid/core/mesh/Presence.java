@@ -4,6 +4,7 @@ import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.auth.Rights;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Devices see each other only over links among themselves, because the devices of one server need not form one mesh. A server relays
  * nothing and has no record. Its graph holds what its devices {@link ServerReport report}.
  *
- * <p>Loop only, except for {@link #graph} and {@link #details}.
+ * <p>Loop only, except for {@link #graph}, {@link #history} and {@link #details}.
  */
 public final class Presence implements SideChannel {
     private final PeerKey own;
@@ -56,6 +57,7 @@ public final class Presence implements SideChannel {
     private final List<Runnable> listeners = new ArrayList<>();
 
     private volatile PresenceGraph graph = new PresenceGraph(false, List.of(), List.of());
+    private volatile GraphHistory history;
     private @Nullable PeerDescription description;
     private volatile PeerDetails details = PeerDetails.INITIAL;
     private boolean isMultihop = true;
@@ -68,6 +70,7 @@ public final class Presence implements SideChannel {
         this.isServer = isServer;
         this.clock = env.clock();
         this.revocations = revocations;
+        this.history = GraphHistory.empty(own);
         this.roster = new Roster(own, events);
         this.verifier = new SignatureVerifier(env.signatures(), offload, events);
         this.ownRecord = new OwnRecord(env, offload, this::describe, this::onOwnRecordSigned);
@@ -94,6 +97,11 @@ public final class Presence implements SideChannel {
     /** Any thread. That of a large mesh is up to a second old. */
     public PresenceGraph graph() {
         return graph;
+    }
+
+    /** Any thread. The changes of the last seconds. Read it after the {@link #graph} that it should explain. */
+    public GraphHistory history() {
+        return history.at(clock.monotonicMs());
     }
 
     /** Calls back when the graph or the description may have changed. */
@@ -146,7 +154,7 @@ public final class Presence implements SideChannel {
     }
 
     /**
-     * Announces this peer's identity, and believes those that its authorities attest. All records are dropped when the authorities change:
+     * Announces this peer's identity and rights, and believes the identities that its authorities attest. All records are dropped when the authorities change:
      * the sessions restart then, and bring the records again.
      */
     public void setLogin(Login login) {
@@ -154,7 +162,7 @@ public final class Presence implements SideChannel {
             roster.clear();
             onGraphChange();
         }
-        setDetails(details.withIdentity(login.attestation()));
+        setDetails(details.withIdentity(login.attestation()).withRights(Rights.ofLogin(login.grant())));
     }
 
     /** Stops showing the identities for whose grant the function returns a revocation. */
@@ -246,16 +254,21 @@ public final class Presence implements SideChannel {
 
     void addNeighbour(ChannelLink link) {
         links.computeIfAbsent(link.peerKey(), first -> new ArrayList<>(1)).add(link);
-        roster.setNeighbour(link.peerKey(), link.transport(), clock.monotonicMs());
+        roster.setNeighbour(link.peerKey(), connection(link), clock.monotonicMs());
         ownRecord.onLinkUp();
         onOwnChange();
+    }
+
+    /** A server announces nothing and chooses no links, so it need not summarize the rights of its many devices. */
+    private Connection connection(ChannelLink link) {
+        return new Connection(link.peerKey(), link.transport(), isServer ? null : Rights.ofLogin(link.grant()));
     }
 
     /** Of several links to one peer, the graph shows the newest. */
     void removeNeighbour(ChannelLink link) {
         List<ChannelLink> others = Objects.requireNonNull(links.get(link.peerKey()));
         others.remove(link);
-        String remaining = others.isEmpty() ? null : others.getLast().transport();
+        Connection remaining = others.isEmpty() ? null : connection(others.getLast());
         if (remaining == null) {
             links.remove(link.peerKey());
             verifier.discard(link.peerKey());
@@ -343,7 +356,9 @@ public final class Presence implements SideChannel {
 
     private void publishGraph() {
         PresenceGraph whole = new PresenceGraph(!servers.isEmpty(), connections(), roster.members(clock.monotonicMs()));
-        graph = isMultihop ? whole : whole.neighboursOf(own);
+        PresenceGraph next = isMultihop ? whole : whole.neighboursOf(own);
+        history = history.after(graph, next, clock.monotonicMs());
+        graph = next;
         scheduleExpiry();
         reportToServers();
         listeners.forEach(Runnable::run);

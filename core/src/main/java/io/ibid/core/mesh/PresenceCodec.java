@@ -74,6 +74,7 @@ final class PresenceCodec {
         }
         if (details != null) {
             write(out, details);
+            RightsCodec.write(out, details, record.connections());
         }
         return out.toByteArray();
     }
@@ -163,7 +164,8 @@ final class PresenceCodec {
                         SubscriptionSummary.read(in),
                         in.u8() == 0 ? null : Attestation.read(in),
                         (flags & HIDDEN_FROM_SERVERS) != 0);
-        return new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details);
+        return RightsCodec.read(
+                in, new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details));
     }
 
     /** A text that most records have in common, and so share. */

@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +86,39 @@ public record PresenceGraph(boolean hasServer, List<Connection> connections, Lis
             frontier = next;
         }
         return hops;
+    }
+
+    /** The parts into which the graph falls without this peer, each with this peer's links into it. */
+    public List<PresenceGraph> meshes() {
+        Map<PeerKey, Connection> ownLinks = new TreeMap<>();
+        connections.forEach(connection -> ownLinks.put(connection.peer(), connection));
+        Set<PeerKey> seen = new TreeSet<>();
+        List<PresenceGraph> meshes = new ArrayList<>();
+        for (Member start : others) {
+            if (seen.add(start.key())) {
+                List<Member> mesh = reachableFrom(start, seen);
+                List<Connection> links = mesh.stream()
+                        .flatMap(member -> Stream.ofNullable(ownLinks.get(member.key())))
+                        .toList();
+                meshes.add(new PresenceGraph(hasServer, links, mesh));
+            }
+        }
+        return meshes;
+    }
+
+    /** Ascending by key. Adds the members to those that were seen. */
+    private List<Member> reachableFrom(Member start, Set<PeerKey> seen) {
+        List<Member> reached = new ArrayList<>(List.of(start));
+        for (int i = 0; i < reached.size(); i++) {
+            for (Connection connection : reached.get(i).connections()) {
+                Member next = member(connection.peer());
+                if (next != null && seen.add(next.key())) {
+                    reached.add(next);
+                }
+            }
+        }
+        reached.sort(BY_KEY);
+        return reached;
     }
 
     /** The part of this graph that consists of the peer {@code own}, whose graph it is, and its direct neighbours. */

@@ -85,8 +85,8 @@ final class Roster {
     private final PeerKey own;
     private final Listener listener;
     private final SortedMap<PeerKey, Node> nodes = new TreeMap<>();
-    /** The transport of this peer's link to each neighbour. */
-    private final SortedMap<PeerKey, String> neighbours = new TreeMap<>();
+    /** This peer's link to each neighbour. */
+    private final SortedMap<PeerKey, Connection> neighbours = new TreeMap<>();
 
     private long bytes;
     private long searches;
@@ -128,24 +128,22 @@ final class Roster {
 
     /** This peer's own links, ascending by key. */
     List<Connection> connections() {
-        List<Connection> connections = new ArrayList<>(neighbours.size());
-        neighbours.forEach((key, transport) -> connections.add(new Connection(key, transport)));
-        return connections;
+        return List.copyOf(neighbours.values());
     }
 
     // ---- changes
 
-    /** @param transport of this peer's link to the neighbour; null if there is none any more */
-    void setNeighbour(PeerKey neighbour, @Nullable String transport, long nowMs) {
-        if (transport == null) {
+    /** @param link this peer's link to the neighbour; null if there is none any more */
+    void setNeighbour(PeerKey neighbour, @Nullable Connection link, long nowMs) {
+        if (link == null) {
             neighbours.remove(neighbour);
         } else {
-            neighbours.put(neighbour, transport);
+            neighbours.put(neighbour, link);
         }
         Node node = nodes.get(neighbour);
         if (node != null) {
             node.member = null;
-            if (transport != null) {
+            if (link != null) {
                 spreadFrom(node, nowMs);
             }
         }
@@ -298,9 +296,9 @@ final class Roster {
             }
         }
         int described = members.size();
-        neighbours.forEach((key, transport) -> {
+        neighbours.forEach((key, link) -> {
             if (!nodes.containsKey(key)) {
-                members.add(new Member(key, null, false, List.of(new Connection(own, transport)), null));
+                members.add(new Member(key, null, false, List.of(new Connection(own, link.transport())), null));
             }
         });
         if (members.size() > described) {
@@ -320,14 +318,14 @@ final class Roster {
 
     private List<Connection> confirmedConnections(Node node) {
         PeerRecord record = node.record();
-        String transport = neighbours.get(node.key());
-        if (transport == null && node.links.size() == record.connections().size()) {
+        Connection ownLink = neighbours.get(node.key());
+        if (ownLink == null && node.links.size() == record.connections().size()) {
             return record.connections();
         }
         List<Connection> connections = new ArrayList<>();
         node.links.forEach(other -> connections.add(record.connectionTo(other.key())));
-        if (transport != null) {
-            connections.add(new Connection(own, transport));
+        if (ownLink != null) {
+            connections.add(new Connection(own, ownLink.transport()));
         }
         connections.sort(Comparator.comparing(Connection::peer));
         return connections;

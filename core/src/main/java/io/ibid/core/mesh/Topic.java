@@ -39,6 +39,10 @@ public record Topic(int collection, int filter) implements Comparable<Topic> {
         return filter != SOME && filter != NONE;
     }
 
+    boolean isSubscription() {
+        return filter != NONE;
+    }
+
     boolean isFiltered() {
         return filter != ALL && filter != NONE;
     }

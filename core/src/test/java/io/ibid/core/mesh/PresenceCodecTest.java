@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Rights;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.mesh.PeerRecord.Version;
@@ -169,5 +170,39 @@ class PresenceCodecTest {
                 assertThat(expected.getMessage()).isNotBlank();
             }
         }
+    }
+
+    @Test
+    void rights_follow_the_details_and_malformed_ones_are_left_out() {
+        Rights north =
+                Rights.of(Permissions.parse("{\"read\":{\"queriesByCollection\":{\"c\":[\"_id.shop == 'north'\"]}}}"));
+        PeerRecord record = new PeerRecord(
+                key(1),
+                RECORD.version(),
+                RECORD.description(),
+                false,
+                List.of(
+                        new Connection(key(2), "tls", Rights.ALL),
+                        new Connection(key(3), "tls"),
+                        new Connection(key(4), "tls", north)),
+                PeerDetails.INITIAL.withRights(north));
+        byte[] bytes = PresenceCodec.bytes(record);
+        String all = "01" + "00000000" + "01" + "00";
+
+        assertThat(HexFormat.of().formatHex(bytes))
+                .endsWith("02" + "01" + "00000063" + "01" + "01" + "98db9a1537171d54" + "00" + all + all + "01"
+                        + "020001");
+        assertThat(decoded(record, bytes)).isEqualTo(record);
+
+        bytes[bytes.length - 1] = 3;
+        assertThat(decoded(record, bytes).details()).isEqualTo(PeerDetails.INITIAL);
+    }
+
+    private static PeerRecord decoded(PeerRecord record, byte[] bytes) {
+        SignedRecord signed = new SignedRecord(record, bytes, signed(RECORD).signature());
+        return ((PresenceMessage.News)
+                        messages(frame(new PresenceMessage.News(signed))).getFirst())
+                .record()
+                .record();
     }
 }

@@ -52,7 +52,7 @@ class RosterTest {
 
     /** Those who can be reached over a link to peer 1, or without it. */
     private List<Integer> seen(boolean hasLink, long nowMs) {
-        roster.setNeighbour(key(1), hasLink ? "tcp" : null, nowMs);
+        roster.setNeighbour(key(1), hasLink ? new Connection(key(1), "tcp") : null, nowMs);
         return roster.members(nowMs).stream()
                 .map(member -> number(member.key()))
                 .toList();
@@ -96,7 +96,7 @@ class RosterTest {
 
     @Test
     void unreachable_invented_peers_displace_nobody_and_are_not_relayed() {
-        roster.setNeighbour(key(9), "tcp", 0);
+        roster.setNeighbour(key(9), new Connection(key(9), "tcp"), 0);
         put(1, record(2, 1, LARGE, 1)); // waits for the record of peer 1
         for (int invented = 100; invented < 600; invented++) {
             put(9, record(invented, 1, LARGE, 9));

@@ -39,6 +39,8 @@ public enum Cause {
     NO_SUBSCRIPTION(
             "Subscribe to the documents that the peer needs, with --subscribe \"SELECT * FROM collection\" or sync.registerSubscription."),
     NARROW_RELAY("Subscribe the relay to the whole collection, or connect the two ends directly."),
+    RELAY_NOT_PERMITTED(
+            "Connect the two ends directly, by a configured address or by discovery, or give the devices of each shop a sync group of their own."),
     SYNC_SCOPE(
             "If the collection should sync, remove it from user_collection_sync_scopes on the peer that withholds it."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),

@@ -5,9 +5,7 @@ import static io.ibid.peer.runtime.diagnosis.Sentences.quoted;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.SetAsideList;
 import io.ibid.core.sync.status.SyncFacts.Neighbour;
@@ -19,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Explains why documents do not cross a connection that works: subscriptions, sync scopes, permissions and clocks. */
+/** Explains why documents do not cross a connection that works: subscriptions, permissions and clocks. */
 final class DataCheck {
     private final Facts facts;
     private final List<Finding> findings = new ArrayList<>();
@@ -34,8 +32,6 @@ final class DataCheck {
         for (Neighbour neighbour : facts.sync().neighbours()) {
             check.checkClock(neighbour);
             check.checkSubscriptions(neighbour);
-            check.checkOwnScopes(neighbour);
-            check.checkRemoteScopes(neighbour);
             check.checkSetAside(neighbour, neighbour.setAside().outgoing(), "to");
             check.checkSetAside(neighbour, neighbour.setAside().incoming(), "from");
         }
@@ -94,45 +90,6 @@ final class DataCheck {
                             + (aheadMs > 0 ? " ahead of" : " behind")
                             + " this peer's, so older writes can win over newer ones."));
         }
-    }
-
-    private void checkOwnScopes(Neighbour neighbour) {
-        facts.sync().scopes().byCollection().forEach((collection, scope) -> {
-            if (!scope.admits(neighbour.peer().isServer())
-                    && (neighbour.actsAsServer() || includes(neighbour.subscriptions(), collection))
-                    && !(scope == SyncScope.BIG_PEER_ONLY && sharesServerWith(neighbour))) {
-                findings.add(about(
-                                neighbour,
-                                Cause.SYNC_SCOPE,
-                                "This peer does not send " + quoted(collection) + " to " + name(neighbour)
-                                        + ", because the collection's sync scope is " + scope.text() + ".")
-                        .withCollection(collection));
-            }
-        });
-    }
-
-    /** A remote peer does not say which scope it has. While both have a server, that may be BigPeerOnly, and the documents may come from there. */
-    private void checkRemoteScopes(Neighbour neighbour) {
-        for (String collection : neighbour.withheld()) {
-            if ((facts.isServer() || includes(facts.sync().subscriptions(), collection))
-                    && !sharesServerWith(neighbour)) {
-                findings.add(about(
-                                neighbour,
-                                Cause.SYNC_SCOPE,
-                                capitalized(name(neighbour)) + " does not send " + quoted(collection)
-                                        + " to this peer, because of the sync scope that it has set for the collection.")
-                        .withCollection(collection));
-            }
-        }
-    }
-
-    private static boolean includes(List<SubscriptionQuery> subscriptions, String collection) {
-        return subscriptions.stream().anyMatch(query -> query.collection().equals(collection));
-    }
-
-    private boolean sharesServerWith(Neighbour neighbour) {
-        PresenceGraph.Member member = facts.graph().member(neighbour.peer().peerKey());
-        return facts.graph().hasServer() && member != null && member.hasServer();
     }
 
     /** @param direction {@code to} or {@code from} */

@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.GraphHistory;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.data.Row;
@@ -77,11 +78,13 @@ public final class SyncDiagnosis implements SystemCollection {
         }
         try (Published snapshot = database.published()) {
             Facts facts = gather(state, snapshot);
+            GraphHistory history = database.presence().history();
             return Stream.of(
                             ConnectionCheck.findings(facts),
                             DiscoveryCheck.findings(facts),
                             DataCheck.findings(facts),
-                            RelayCheck.findings(facts))
+                            ScopeCheck.findings(facts, history),
+                            RelayCheck.findings(facts, history))
                     .flatMap(List::stream)
                     .toList();
         }
