@@ -59,8 +59,10 @@ final class Arrivals {
     private boolean has(long commitId, Predicate<Value.Struct> isMeant) {
         return database.sync().remotePeers().stream()
                 .filter(isMeant)
-                .anyMatch(partner ->
-                        partner.get("last_commit_acked") instanceof Value.Int(long commit) && commit >= commitId);
+                .anyMatch(partner -> partner.get("last_commit_acked") instanceof Value.Int(long commit)
+                        && commit >= commitId
+                        && (!partner.get("role").equals(Value.of("server"))
+                                || database.sync().isDelivered(commitId)));
     }
 
     void close() {

@@ -52,6 +52,8 @@ public final class DittoAuthenticator {
                 () -> database.sync().logins().current(server),
                 this::expires);
         database.sync().logins().expect(server, renewal::onLoginChanged);
+        // A crash may have come between the last login and the hiding of the former user's work.
+        database.sync().awaitLoginApplied();
     }
 
     /** Called when a login is needed. */
@@ -212,6 +214,7 @@ public final class DittoAuthenticator {
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
         try {
             Login login = database.sync().logins().login(server, provider.rawValue(), token);
+            database.sync().awaitLoginApplied();
             return new LoginResult(login.clientInfo(), null);
         } catch (LoginRejectedException e) {
             return new LoginResult(e.clientInfo(), DittoException.of(e));
@@ -272,7 +275,10 @@ public final class DittoAuthenticator {
         renewal.stop();
     }
 
-    /** Stops sync and forgets the login. The documents stay on this device. */
+    /**
+     * Stops sync and forgets the login. The documents stay on this device. If another user logs in next, those with undelivered changes are
+     * hidden, and are delivered under a login that permits it.
+     */
     public void logout() {
         logout(null);
     }
@@ -285,7 +291,7 @@ public final class DittoAuthenticator {
     public void logout(@Nullable LogoutCleanup cleanup) {
         Ditto instance = ditto.get();
         instance.getSync().stop();
-        database.sync().logins().forget(server);
+        database.sync().logOut(server);
         if (cleanup != null) {
             try {
                 cleanup.onLogout(instance);

@@ -77,6 +77,7 @@ final class StatusCommand implements Callable<Integer> {
                     .put("peers", array(client.rows("SELECT * FROM system:sync_peers")))
                     .put("subscriptions", array(client.rows("SELECT * FROM system:sync_subscriptions")))
                     .put("degradations", array(rowsIfKnown(client, "sync_degradations")))
+                    .put("undelivered", array(undelivered(client)))
                     .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
             Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
             if (mesh != null) {
@@ -142,6 +143,7 @@ final class StatusCommand implements Callable<Integer> {
         printConnections(out, peers);
         print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
         printDegradations(out, structs(status.get("degradations")));
+        printUndelivered(out, structs(status.get("undelivered")));
         printUnsyncedEvictions(out, structs(status.get("unsyncedEvictions")));
         if (status.get("mesh") instanceof Value.Struct mesh) {
             new MeshDrawing(mesh).lines(Console.columns(), MESH_LINES).forEach(out::println);
@@ -178,14 +180,45 @@ final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    private static List<Value.Struct> undelivered(StatementClient client) {
+
+        return client.hasSystemCollection("undelivered")
+                ? client.rows(
+                        "SELECT `collection`, kind, state, reason, user_id, COUNT(*) AS count, SUM(bytes) AS bytes FROM system:undelivered"
+                                + " GROUP BY `collection`, kind, state, reason, user_id")
+                : List.of();
+    }
+
+    private static void printUndelivered(PrintWriter out, List<Value.Struct> rows) {
+        if (rows.isEmpty()) {
+            return;
+        }
+        out.println("Work that is not delivered yet (system:undelivered)");
+        Table table = new Table(List.of("collection", "kind", "state", "reason", "user", "count", "size"));
+        for (Value.Struct row : rows) {
+            Value user = row.get("user_id") instanceof Value.Text id ? id : Value.MISSING;
+            table.add(List.of(
+                    row.get("collection"),
+                    row.get("kind"),
+                    row.get("state"),
+                    row.get("reason"),
+                    user,
+                    row.get("count"),
+                    bytes(row.get("bytes"))));
+        }
+        table.print(out, Console.columns());
+        out.println();
+    }
+
     private static void printUnsyncedEvictions(PrintWriter out, List<Value.Struct> rows) {
         if (rows.isEmpty()) {
             return;
         }
         out.println(
                 "Evicted documents that are kept until a remote peer has their changes (system:unsynced_evictions)");
-        Table table = new Table(List.of("collection", "documents", "size"));
-        rows.forEach(row -> table.add(List.of(row.get("_id"), row.get("documents"), bytes(row.get("bytes")))));
+        Table table = new Table(List.of("collection", "documents", "size", "attachments"));
+        rows.forEach(row ->
+                table.add(List.of(row.get("_id"), row.get("documents"), bytes(row.get("bytes")), row.get("contents"))));
         table.print(out, Console.columns());
         out.println();
     }

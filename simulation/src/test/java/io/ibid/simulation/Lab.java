@@ -239,6 +239,11 @@ final class Lab {
         assertThat(transaction.delete(collection, DocumentId.of(Value.of(id)))).isTrue();
     }
 
+    /** What an EVICT that names the id does to a refused document. */
+    static void giveUpRefused(Transaction transaction, String collection, String id) {
+        transaction.giveUpRefused(collection, DocumentId.of(Value.of(id)));
+    }
+
     static void evict(Transaction transaction, String collection, String id) {
         assertThat(transaction.evict(collection, DocumentId.of(Value.of(id)))).isTrue();
     }

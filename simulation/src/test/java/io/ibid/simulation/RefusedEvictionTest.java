@@ -137,7 +137,7 @@ class RefusedEvictionTest extends DegradationScene {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_copy_that_is_too_large_to_send_does_not_hold_back_the_synced_commit(boolean isServer) {
+    void a_copy_that_is_too_large_to_send_is_listed_until_it_is_given_up(boolean isServer) {
         meetAndPart(isServer);
         Value.Struct.Builder flags = Value.Struct.builder();
         IntStream.range(0, 2_000).forEach(i -> flags.put("f" + i, Value.of(true)));
@@ -148,6 +148,12 @@ class RefusedEvictionTest extends DegradationScene {
         lab.write(device, t -> t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false));
         lab.write(device, t -> Lab.evict(t, "cars", "a"));
         goOnline();
+        assertThat(degradations(device)).containsExactly("outgoing a documentTooBig");
+        assertThat(synced()).isEqualTo(1);
+
+        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "a"));
+        lab.run(5_000);
+
         assertThat(degradations(device)).isEmpty();
         assertThat(synced()).isEqualTo(Lab.head(device));
     }

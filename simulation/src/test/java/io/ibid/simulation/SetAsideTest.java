@@ -84,21 +84,21 @@ class SetAsideTest extends DegradationScene {
     }
 
     @Test
-    void evicting_the_refused_document_clears_it() {
+    void giving_up_the_refused_document_clears_it() {
         refuseSecret();
-        lab.write(device, t -> Lab.evict(t, "cars", "secret"));
+        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "secret"));
         lab.run(2_000);
         assertNothingIsSetAside();
     }
 
     @Test
-    void evicting_a_document_that_is_refused_for_its_time_clears_it() {
+    void giving_up_a_document_that_is_refused_for_its_time_clears_it() {
         connect();
         device.jumpClock(YEARS_MS);
         insert(device, "far");
         lab.run(2_000);
         assertThat(degradations(server)).containsExactly("incoming far timestampTooFarAhead");
-        lab.write(device, t -> Lab.evict(t, "cars", "far"));
+        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "far"));
         lab.run(2_000);
         assertNothingIsSetAside();
     }

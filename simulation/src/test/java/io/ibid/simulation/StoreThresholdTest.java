@@ -119,6 +119,21 @@ class StoreThresholdTest {
     }
 
     @Test
+    void the_list_of_undelivered_work_is_bounded() {
+        try (Tuning.Scope scope = install(StoreThreshold.UNDELIVERED_ROWS, 2)) {
+            Lab lab = new Lab();
+            SimulatedPeer device = lab.peer(false);
+            lab.start(device, List.of(), "SELECT * FROM cars");
+            for (int documents = 1; documents <= 3; documents++) {
+                String id = "car" + documents;
+                lab.write(device, t -> Lab.insert(t, "cars", id));
+                assertThat(Lab.process(device).database().sync().status().undeliveredWork())
+                        .hasSize(Math.min(documents, 2));
+            }
+        }
+    }
+
+    @Test
     void a_unit_that_builds_on_more_evicted_documents_than_one_request_names_arrives() {
         try (Tuning.Scope scope = install(StoreThreshold.UNIT_NEEDED_DOCUMENTS, 2)) {
             SessionScene scene = new SessionScene() {};

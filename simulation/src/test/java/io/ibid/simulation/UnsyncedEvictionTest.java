@@ -253,7 +253,7 @@ class UnsyncedEvictionTest extends SessionScene {
     }
 
     @Test
-    void refused_documents_hold_up_neither_the_release_of_the_others_nor_the_status() {
+    void refused_copies_stay_until_they_are_given_up_and_do_not_hold_up_the_release_of_the_others() {
         remote = lab.peer(true);
         device = lab.peer(false);
         remote.guard(SimulatedAuthority.permit("orders", "true", "!contains(_id, 'forbidden')"));
@@ -263,12 +263,21 @@ class UnsyncedEvictionTest extends SessionScene {
         lab.run(2_000);
         goOffline();
         lab.write(device, t -> Lab.evict(t, "orders", "forbidden before"));
-        assertThat(retained(device)).isZero();
+        assertThat(retained(device)).isOne();
         completeAndEvict("forbidden afterwards");
         completeAndEvict("allowed");
         goOnline();
 
         assertThat(Lab.field(remote, "orders", "allowed", "status")).isEqualTo("COMPLETE");
+        assertThat(retained(device)).isEqualTo(2);
+        assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isZero();
+
+        lab.write(
+                device,
+                t -> List.of("forbidden before", "forbidden afterwards")
+                        .forEach(id -> Lab.giveUpRefused(t, "orders", id)));
+        lab.run(5_000);
+
         assertThat(retained(device)).isZero();
         assertThat(ClusterOracle.acknowledged(Lab.process(device), remote)).isEqualTo(Lab.head(device));
     }

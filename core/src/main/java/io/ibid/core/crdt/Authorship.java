@@ -1,6 +1,8 @@
 package io.ibid.core.crdt;
 
 import io.ibid.core.error.Ablation;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The rule of no amnesia. An entry of a version vector says "all events of this actor up to then", so an actor may only write a
@@ -31,5 +33,17 @@ public final class Authorship {
     /** Whether the document has come back with everything that the stub stands for, so that the stub can go. */
     public static boolean isObsolete(VersionVector document, Actor actor, long stubHlc) {
         return Long.compareUnsigned(document.get(actor), stubHlc) >= 0;
+    }
+
+    /** The actors of a device's store in its first epochs, each with so many successors. */
+    public static Set<Actor> actors(byte[] devicePublicKey, byte[] storeId, long epochs, int successors) {
+        Set<Actor> actors = new TreeSet<>();
+        for (long epoch = 0; epoch < epochs; epoch++) {
+            Actor actor = Actor.derive(devicePublicKey, storeId, epoch);
+            for (int i = 0; i <= successors; i++, actor = actor.successor()) {
+                actors.add(actor);
+            }
+        }
+        return actors;
     }
 }

@@ -49,7 +49,7 @@ final class ContentDestinations implements Destinations {
     public boolean isTokenDelivered(Published now, UndeliveredContents.Entry entry) {
         DocumentKey key = entry.document();
         Record record = now.record(key);
-        return now.retained().get(key) == null
+        return now.retained().copies(key).isEmpty()
                 && sync.peers().refusedByServers().stream().noneMatch(refused -> refused.contains(key))
                 && (record == null
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));

@@ -6,7 +6,6 @@ import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Env;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
@@ -58,8 +57,7 @@ public final class Database {
     private final SmallPeerInfo smallPeerInfo;
     private final Indexing indexing;
     private final Revocations revocations;
-    private final ForbiddenDocuments forbidden;
-    private final boolean evictsForbidden;
+    private final LoginChanges logins;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
@@ -156,8 +154,7 @@ public final class Database {
         if (!config.sync().isServer()) {
             attachments.collect();
         }
-        this.forbidden = new ForbiddenDocuments(this, env);
-        this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
+        this.logins = new LoginChanges(this, env, config);
         this.indexing = new Indexing(writer);
         writer.whenRecovered(indexing::resume);
     }
@@ -259,16 +256,21 @@ public final class Database {
     }
 
     /**
-     * Loop. Applies this peer's own login, before sync starts and after each new one. Sessions restart if the permissions have changed, and
-     * documents that may no longer be read are evicted.
+     * Loop. Applies this peer's own login, before sync starts and after each new one; {@link Login#NONE} is a logout. Sessions restart if the
+     * user or the permissions have changed. The former user's undelivered work is hidden, and documents that may no longer be read are evicted.
+     *
+     * @param done runs on the loop once statements see the result
      */
-    public void setLogin(Login login) {
+    public void setLogin(Login login, Runnable done) {
         sync.setLogin(login);
         presence.setLogin(login);
         chooser.setLogin(login.grant());
-        if (evictsForbidden) {
-            forbidden.apply(login.grant().permissions());
-        }
+        logins.apply(login, done);
+    }
+
+    /** Loop. As {@link #setLogin(Login, Runnable)}, without waiting for the result. */
+    public void setLogin(Login login) {
+        setLogin(login, () -> {});
     }
 
     /** Loop. Allows links to discovered peers only within this group, and announces it. */

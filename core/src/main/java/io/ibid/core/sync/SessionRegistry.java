@@ -221,6 +221,10 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
         ofPeer.sort(Comparator.comparing(
                 other -> Objects.requireNonNull(sessions.get(other)))); // HELLOs arrive in any order
         discovered.onHello(session, remote);
+        if (host.deliveries().isChangingUser()) {
+            session.fail(FaultCode.STOPPING, "the session restarts with a new login");
+            return;
+        }
         admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
         if (session.isEnded()) {
             return;

@@ -92,9 +92,10 @@ public final class SyncEngine {
         this.receivers = new ReceiverRegistry(env, config, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {
-            Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened);
+
             receivers.load(opened.tokens());
             PeerRegistry peers = new PeerRegistry(env, published, opened, writer, tokens, this::onStatusChanged);
+            Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened, peers.setAside());
             this.host = new SyncHost(
                     config,
                     env,
@@ -216,6 +217,7 @@ public final class SyncEngine {
         Login before = host.access().login();
         host.access().setLogin(login);
         if (!login.grant().permissions().equals(before.grant().permissions())
+                || !login.grant().userId().equals(before.grant().userId())
                 || !login.authorities().equals(before.authorities())) {
             sessions.all()
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));

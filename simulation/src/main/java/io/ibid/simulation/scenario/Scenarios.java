@@ -298,7 +298,7 @@ public final class Scenarios {
         stage.forbid(1, "x");
         stage.start(1);
         stage.run(FORGETTING_MS);
-        stage.requireSeen(1, "x", 1); // nobody else has that change
+        stage.requireUnseen(1, "x"); // it is retained, since nobody else has that change
         stage.start(0);
         stage.run(FORGETTING_MS);
         stage.requireUnseen(1, "x");

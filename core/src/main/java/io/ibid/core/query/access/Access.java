@@ -71,6 +71,11 @@ public final class Access {
         return base;
     }
 
+    /** The ids that the statement names; null if it names none. */
+    public Plan.@Nullable Ids ids() {
+        return base instanceof Plan.IdScan scan ? scan.ids() : null;
+    }
+
     /** Whether there is nothing to choose. */
     public boolean isSettled() {
         return byId || term.system();

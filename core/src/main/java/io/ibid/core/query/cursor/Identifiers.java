@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Finds which documents a list of id values means. */
-final class Identifiers {
+public final class Identifiers {
 
     private Identifiers() {}
 
@@ -89,6 +89,18 @@ final class Identifiers {
                 yield asWritten(values, scope);
             }
         };
+    }
+
+    /** As {@link #of}, for a scan that has run already and has reported what is wrong with its ids. */
+    public static List<DocumentId> quietly(Plan.Ids ids, Scope scope) {
+        return of(
+                switch (ids) {
+                    case Plan.Ids.Hinted(List<Compiled> values) -> new Plan.Ids.Several(values);
+                    case Plan.Ids.HintedList(Compiled array) -> new Plan.Ids.Elements(array);
+                    default -> ids;
+                },
+                scope,
+                "");
     }
 
     private static List<Value> evaluate(List<Compiled> values, Scope scope) {

@@ -75,6 +75,13 @@ public record RestrictedTarget(Target target, DocumentAccess access, WorkLimits 
     }
 
     @Override
+    public boolean giveUpRefused(String collection, DocumentId id) {
+        return access.mayRead(collection, id)
+                && access.mayWrite(collection, id)
+                && target.giveUpRefused(collection, id);
+    }
+
+    @Override
     public SystemTarget system() {
         throw denied("Cannot change a system: collection with a credential that has restricted permissions");
     }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * whatever becomes of the transaction.
  */
 public interface SystemTarget {
+    /** The collection whose rows DELETE passes to {@link Target#giveUp} instead, as part of the transaction. */
+    String UNDELIVERED = "undelivered";
 
     /**
      * Adds a row.

@@ -46,6 +46,22 @@ public interface Target {
     /** Forgets the document on this device only; false when there is no such visible document. */
     boolean evict(String collection, DocumentId id);
 
+    /**
+     * Discards a user's undelivered changes of a document, visible or hidden. Those of the present user go with the whole document, which a
+     * subscription then brings back.
+     *
+     * @param userId null for the present user
+     * @return false when there is nothing of that user and document
+     */
+    default boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
+        return false;
+    }
+
+    /** As {@link #giveUp} for the present user, but only if a change of the document was refused. */
+    default boolean giveUpRefused(String collection, DocumentId id) {
+        return false;
+    }
+
     /** The rows of {@code system:} collections. */
     SystemTarget system();
 

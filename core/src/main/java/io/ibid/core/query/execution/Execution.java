@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.cursor.Cursors;
+import io.ibid.core.query.cursor.Identifiers;
 import io.ibid.core.query.cursor.PlanStats;
 import io.ibid.core.query.cursor.Profiler;
 import io.ibid.core.query.cursor.Totals;
@@ -17,6 +18,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.explain.Operator;
 import io.ibid.core.query.explain.Profile;
@@ -277,19 +279,47 @@ public final class Execution {
         Written removed = new Written(remove, remove.returning(), target);
         String collection = remove.target().collection();
         Source source = target.source();
+        Plan.Ids named = remove.evict() ? remove.rows().access().ids() : null;
         try (Cursor rows = open(remove, remove.rows(), source)) {
             while (rows.next()) {
                 Row row = current();
                 DocumentId id = row.documentId();
-                boolean done = profiler.change(() -> remove.target().system()
-                        ? target.system().delete(collection, id)
-                        : remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
+                boolean done = profiler.change(() -> {
+                    if (remove.target().system()) {
+                        return removeSystemRow(collection, row, target);
+                    }
+                    return (named != null && target.giveUpRefused(collection, id))
+                            || (remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
+                });
                 if (done) {
                     removed.add(id, () -> row);
                 }
             }
         }
+        // A refused deletion or a hidden copy is no row. Only a statement that does nothing but name ids can mean one.
+        if (named != null
+                && remove.rows().access().conditions().isEmpty()
+                && remove.rows().bounds().areOpen()) {
+            for (DocumentId id : Identifiers.quietly(named, scope)) {
+                if (target.giveUpRefused(collection, id)) {
+                    removed.add(id, () -> null);
+                }
+            }
+        }
         return removed.result();
+    }
+
+    private static boolean removeSystemRow(String collection, Row row, Target target) {
+        SystemTarget system = target.system();
+        if (!collection.equals(SystemTarget.UNDELIVERED)) {
+            return system.delete(collection, row.documentId());
+        }
+        Value.Struct work = row.document();
+        return work.get("collection") instanceof Value.Text(String name)
+                && target.giveUp(
+                        name,
+                        DocumentId.of(work.get("document_id")),
+                        work.get("user_id") instanceof Value.Text(String user) ? user : null);
     }
 
     private Row current() {

@@ -7,6 +7,7 @@ import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.Demand;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.Selection;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Compiled;
@@ -31,7 +32,8 @@ final class MutationPlanner {
     private static final String SUBSCRIPTIONS = "sync_subscriptions";
 
     /** The system collections whose rows may be deleted. */
-    private static final List<String> DELETABLE = List.of("request_history", "completed_requests", SUBSCRIPTIONS);
+    private static final List<String> DELETABLE =
+            List.of("request_history", "completed_requests", SUBSCRIPTIONS, SystemTarget.UNDELIVERED);
 
     private final Preparation preparation;
 

@@ -16,10 +16,11 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
-import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Keys;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -186,12 +188,12 @@ public final class Apply {
         switch (what) {
             case Change.Evict evict -> {
                 Record record = base.record(evict.key());
-                if (record != null || evict.retained() != null) {
+                if (record != null || evict.retained() != null || retained.hasReleased(evict.key())) {
                     evict(collection, evict.key(), record, evict.stub());
                 }
                 retain(evict);
             }
-            case Change.Release(DocumentKey key) -> release(collection, key);
+            case Change.Release release -> release(collection, release);
             case Change.Write write -> {
                 retain(write.evicted());
                 Edited edited = write.edited();
@@ -213,17 +215,26 @@ public final class Apply {
     }
 
     /** Remote peers assume that we hold the copy that we sent them, so dropping it counts as another eviction. */
-    private void release(int collection, DocumentKey key) {
-        Record copy = retained.get(key);
-        if (copy == null) {
+    private void release(int collection, Change.Release release) {
+        DocumentKey key = release.key();
+        List<RetainedDocuments.Copy> copies = retained.release(key, release.users());
+        if (copies.isEmpty()) {
             return;
         }
-        retained.release(key);
         Record record = base.record(key);
         if (record == null) {
-            ReferenceTrust.write(base, batch, key, References.of(copy), Collections.emptySet(), true);
+            Set<AttachmentId> dropped = RetainedDocuments.references(copies);
+            dropped.removeAll(RetainedDocuments.references(retained.copies(key)));
+            ReferenceTrust.write(base, batch, key, dropped, Collections.emptySet(), true);
+        }
+        if (!release.isAlone()) {
+            return;
+        }
+        VersionVector sent =
+                copies.stream().map(copy -> copy.record().vv()).reduce(VersionVector.EMPTY, VersionVector::join);
+        if (record == null) {
             evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
-        } else if (record.vv().isAtMost(copy.vv()) && !copy.vv().isAtMost(record.vv())) {
+        } else if (record.vv().isAtMost(sent) && !sent.isAtMost(record.vv())) {
             // The merge of the two is the copy, so no remote peer sees a reason to send it back.
             tables.noteEviction(collection, key.id());
             behindReleasedCopy.add(key);
@@ -344,7 +355,7 @@ public final class Apply {
 
     /** Whether a document that is not here has left a retained copy or a purge record, with which a delta must be merged. */
     private boolean hasPast(DocumentKey key) {
-        return retained.get(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
+        return retained.toMerge(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
     }
 
     /** Stores a document of which nothing is known here, without a merge. */
@@ -381,7 +392,7 @@ public final class Apply {
     /** An evicted document comes back with the changes of its retained copy. */
     private Held absent(DocumentKey key) {
         Document document = new Document();
-        Record copy = retained.get(key);
+        Record copy = retained.toMerge(key);
         if (copy != null) {
             document.merge(copy.document().extract(Known.NOTHING), commit, base.ablation());
         }
@@ -470,7 +481,7 @@ public final class Apply {
     private void write(DocumentKey key, Held held) {
         if (held.changed()) {
             if (held.record() == null) {
-                retained.release(key);
+                retained.releaseMerged(key);
             }
             put(
                     tables.collection(key.collection()),

@@ -227,6 +227,11 @@ public sealed interface Change extends Proposal {
         }
     }
 
-    /** Drops the retained copy of an evicted document. It counts as another eviction, since remote peers take this node to have what it sent. */
-    record Release(DocumentKey key) implements DocumentChange {}
+    /**
+     * Drops these users' retained copies of a document.
+     *
+     * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release counts as another
+     *     eviction, since remote peers take this node to have what it sent
+     */
+    record Release(DocumentKey key, List<Integer> users, boolean isAlone) implements DocumentChange {}
 }

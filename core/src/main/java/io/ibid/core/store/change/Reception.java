@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.VersionSignature;
@@ -53,6 +54,11 @@ public interface Reception {
     /** Whether the supplier may learn which version of the document is here. Only asked where it may not change the document. */
     default boolean mayReveal(DocumentKey key) {
         return true;
+    }
+
+    /** Whether all of these events are known to be the sender's own. */
+    default boolean isWrittenBySender(VersionVector events) {
+        return false;
     }
 
     /** Whether a stale copy of a deleted document is taken once its tombstone is purged ({@code stale_peer_policy}). */

@@ -5,23 +5,29 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.RetainedDocuments.Copy;
 import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RetainedKeys;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the table of {@link RetainedDocuments}, each document at most once. Part of {@link Apply}; one instance per change. */
+/** Writes the table of {@link RetainedDocuments}, for each document at most one release and then one new copy. Part of {@link Apply}; one instance per change. */
 final class RetainedWriter {
     private final Image base;
     private final RetainedDocuments before;
     private final Batch batch;
     private final long commit;
     private final SortedMap<String, Size> changedSizes = new TreeMap<>();
+
+    /** The copies that remain of the documents for which {@link #release} was called. */
+    private final SortedMap<DocumentKey, List<Copy>> remaining = new TreeMap<>();
 
     RetainedWriter(Image base, Batch batch, long commit) {
         this.base = base;
@@ -30,45 +36,86 @@ final class RetainedWriter {
         this.commit = commit;
     }
 
-    /** The copy that was retained before this change, or null. */
+    /** As {@link RetainedDocuments#toMerge}, before this change. */
     @Nullable
-    Record get(DocumentKey key) {
-        return before.get(key);
+    Record toMerge(DocumentKey key) {
+        return before.toMerge(key);
     }
 
-    /** Retains a copy in place of the one before, which it must include. */
+    /** The document's copies, without those that were released. */
+    List<Copy> copies(DocumentKey key) {
+        List<Copy> left = remaining.get(key);
+        return left == null ? before.copies(key) : left;
+    }
+
+    boolean hasReleased(DocumentKey key) {
+        return remaining.containsKey(key);
+    }
+
+    /** Retains a copy for the present user in place of the one before, which it must include. */
     void retain(DocumentKey key, Encoded copy) {
         int collection = number(key);
-        byte[] stored = RetainedKeys.copy(collection, key.id());
+        int user = before.presentUser();
+        byte[] stored = RetainedKeys.copy(user, collection, key.id());
         byte[] value = copy.at(commit);
         batch.put(stored, value);
         batch.put(RetainedKeys.order(commit, collection, key.id()), new byte[0]);
         Record now = Record.read(base.names(), base.ablation(), stored, key, value);
-        replaced(key, before.get(key), now);
+        replace(key, List.of(user), new Copy(user, now));
         ReferenceTrust.retain(base, batch, now);
         new UndeliveredContents(base).write(batch, commit, base.record(key), now, true);
     }
 
-    /** Drops the document's copy, if there is one. */
-    void release(DocumentKey key) {
-        Record copy = before.get(key);
-        if (copy != null) {
-            batch.remove(RetainedKeys.copy(number(key), key.id()));
-            replaced(key, copy, null);
+    /** Drops the copies of these users, and returns them. */
+    List<Copy> release(DocumentKey key, List<Integer> users) {
+        List<Copy> released =
+                copies(key).stream().filter(copy -> users.contains(copy.user())).toList();
+        for (Copy copy : released) {
+            batch.remove(RetainedKeys.copy(copy.user(), number(key), key.id()));
+            if (before.suspension(copy.user(), key) != null) {
+                batch.remove(RetainedKeys.suspension(copy.user(), number(key), key.id()));
+            }
+        }
+        if (!released.isEmpty()) {
+            remaining.put(key, replace(key, users, null));
+        }
+        return released;
+    }
+
+    /** Drops the copy that a document has been merged with, if there is one. */
+    void releaseMerged(DocumentKey key) {
+        if (toMerge(key) != null) {
+            release(key, List.of(before.presentUser()));
+            remaining.remove(key); // a unit may bring back any number of documents
         }
     }
 
-    private void replaced(DocumentKey key, @Nullable Record old, @Nullable Record now) {
+    /** Updates the order, sizes and references for the loss of these users' copies and for a new one. Returns the copies after that. */
+    private List<Copy> replace(DocumentKey key, List<Integer> users, @Nullable Copy added) {
         int collection = number(key);
         Size size = changedSizes.computeIfAbsent(
                 key.collection(), name -> before.sizes().getOrDefault(name, Size.NONE));
-        if (old != null) {
-            batch.removeOnce(RetainedKeys.order(old.commit(), collection, key.id()));
-            size = size.minus(Size.of(old));
+        List<Copy> old = copies(key);
+        List<Copy> now = new ArrayList<>();
+        for (Copy copy : old) {
+            if (users.contains(copy.user())) {
+                batch.removeOnce(RetainedKeys.order(copy.record().commit(), collection, key.id()));
+                size = size.minus(Size.of(copy.record()));
+            } else {
+                now.add(copy);
+            }
         }
-        changedSizes.put(key.collection(), now == null ? size : size.plus(Size.of(now)));
+        if (added != null) {
+            now.add(added);
+            size = size.plus(Size.of(added.record()));
+        }
+        changedSizes.put(key.collection(), size);
         References.write(
-                batch, id -> RetainedKeys.reference(id, collection, key.id()), References.of(old), References.of(now));
+                batch,
+                id -> RetainedKeys.reference(id, collection, key.id()),
+                RetainedDocuments.references(old),
+                RetainedDocuments.references(now));
+        return now;
     }
 
     private int number(DocumentKey key) {

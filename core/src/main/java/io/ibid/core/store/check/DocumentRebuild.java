@@ -49,6 +49,7 @@ final class DocumentRebuild {
         source.forEach(new byte[] {Keys.DOCUMENTS}, this::document);
         source.forEach(new byte[] {Keys.EVICTED}, this::eviction);
         source.forEach(RetainedKeys.prefix(RetainedKeys.COPY), this::retained);
+        source.forEach(RetainedKeys.prefix(RetainedKeys.USER_COPY), this::retained);
         retainedSizes.forEach((collection, size) -> writes.batch().put(RetainedKeys.size(collection), size.encode()));
         counts.forEach((collection, count) -> writes.batch().put(Keys.meta(Keys.COUNT, collection), count.encode()));
         writes.batch().put(Keys.meta(Keys.EVICTIONS), Metadata.number(evictions));
@@ -68,7 +69,7 @@ final class DocumentRebuild {
 
     /** An evicted document with changes that no remote peer has yet. */
     private void retained(byte[] key, byte[] value) {
-        Owner owner = owner(Keys.reader(key).skip(1));
+        Owner owner = owner(new ByteReader(key, RetainedKeys.documentOffset(key), key.length));
         Record copy = sound(owner, key, value, "the unsynced changes of the evicted document ");
         if (copy != null) {
             Batch batch = writes.batch();
@@ -80,6 +81,11 @@ final class DocumentRebuild {
                     Collections.emptySet(),
                     References.of(copy));
             retainedSizes.merge(owner.collection, Size.of(copy), Size::plus);
+            byte[] suspended = RetainedKeys.suspension(RetainedKeys.user(key), owner.collection, copy.id());
+            byte[] suspension = source.snapshot().get(suspended);
+            if (suspension != null) {
+                batch.put(suspended, suspension);
+            }
         }
     }
 

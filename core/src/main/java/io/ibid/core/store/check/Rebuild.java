@@ -101,7 +101,9 @@ public final class Rebuild {
 
     /** Tells newer values of a key from older ones: the commit of a record, of an eviction or of the head; else 0. */
     public static long version(byte[] key, byte[] value) {
-        boolean isRecord = begins(key, Keys.DOCUMENTS) || begins(key, RetainedKeys.TABLE, RetainedKeys.COPY);
+        boolean isRecord = begins(key, Keys.DOCUMENTS)
+                || begins(key, RetainedKeys.TABLE, RetainedKeys.COPY)
+                || begins(key, RetainedKeys.TABLE, RetainedKeys.USER_COPY);
         boolean hasCommit = isRecord || begins(key, Keys.EVICTED) || begins(key, Keys.META, Keys.HEAD);
         int at = isRecord ? 1 : 0; // behind the flags
         try {

@@ -6,6 +6,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Size;
+import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -34,21 +35,33 @@ final class RetainedCheck {
 
     void entry(byte[] key, byte[] value) {
         switch (key.length > 1 ? key[1] : -1) {
-            case RetainedKeys.COPY -> copy(key, value);
+            case RetainedKeys.COPY, RetainedKeys.USER_COPY -> copy(key, value);
+            case RetainedKeys.SUSPENSION -> {
+                Suspension.read(value);
+                check.expect(
+                        retained.readAll(retained.document(key)).stream()
+                                .anyMatch(copy -> copy.user() == RetainedKeys.user(key)),
+                        TABLE,
+                        key,
+                        "the suspended copy is missing");
+            }
             case RetainedKeys.ORDER -> {
                 RetainedDocuments.Entry entry = retained.entry(key);
-                Record copy = retained.read(entry.key());
                 check.expect(
-                        copy != null && copy.commit() == entry.commit(),
+                        retained.readAll(entry.key()).stream()
+                                .anyMatch(copy -> copy.entry().equals(entry)),
                         TABLE,
                         key,
                         "no copy was retained at that commit");
             }
             case RetainedKeys.REFERENCE -> {
                 AttachmentId id = BlobTable.idOf(key);
-                Record copy = retained.read(image.documentKey(key, 2 + AttachmentId.LENGTH));
+                DocumentKey document = image.documentKey(key, 2 + AttachmentId.LENGTH);
                 check.expect(
-                        References.of(copy).contains(id), TABLE, key, "the copy has no token for the attachment " + id);
+                        RetainedDocuments.references(retained.readAll(document)).contains(id),
+                        TABLE,
+                        key,
+                        "the copy has no token for the attachment " + id);
             }
             case RetainedKeys.SIZE -> {} // compared in finish
             default -> check.add(TABLE, key, "its kind is unknown");
@@ -56,7 +69,7 @@ final class RetainedCheck {
     }
 
     private void copy(byte[] key, byte[] value) {
-        DocumentKey document = image.documentKey(key, 2);
+        DocumentKey document = retained.document(key);
         int collection = image.collection(document.collection());
         Record copy = Record.read(image.names(), image.ablation(), key, document, value);
         found.merge(document.collection(), Size.of(copy), Size::plus);

@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import org.jspecify.annotations.Nullable;
 
 /** What sync knows about where this store's changes have arrived. EVICT asks it which documents to retain. Any thread. */
 public interface DeliveryStatus {
@@ -31,10 +32,27 @@ public interface DeliveryStatus {
         return false;
     }
 
-    /**
-     * Whether nothing is left to deliver of a stored document's changes up to a commit: a remote peer at which delivery ends has them, or has
-     * refused the document for good.
-     */
+    /** Whether a collection stays on this device. Until the application sets sync scopes, those of the last run count. */
+    default boolean isLocal(String collection) {
+        return false;
+    }
+
+    /** False while it is unknown which collections the servers' acknowledgements cover, as in a store of an earlier release. */
+    default boolean knowsScopes() {
+        return true;
+    }
+
+    /** A commit up to which all changes of the collection are delivered. */
+    default long settledUpTo(String collection) {
+        return 0;
+    }
+
+    /** Why a remote peer at which delivery ends does not take this document or copy, as a reason's label; null if none has refused it. */
+    default @Nullable String refusal(Record record) {
+        return null;
+    }
+
+    /** Whether a remote peer at which delivery ends has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 
     /** Whether a change of the collection is delivered once this store has it: a server, or any peer where the change goes to no server. */

@@ -1,28 +1,37 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
-import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.Stub;
-import io.ibid.core.store.record.Corruption;
-import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Suspension;
+import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.StoreId;
-import io.ibid.core.value.ByteReader;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which of a transaction's evictions leave a retained copy, and enforces the limit on them. Confined like its transaction. */
+/** Decides which copies a transaction retains and gives up, and enforces the limit on them. Confined like its transaction. */
 final class Retainer {
     private final Image image;
     private final Retention retention;
-    private final Actor actor;
+    private final OwnChanges own;
     private final RetainedDocuments stored;
 
     /** Copies of documents that had none before the transaction. */
@@ -30,20 +39,32 @@ final class Retainer {
 
     private long addedAtSavepoint;
 
-    Retainer(Image image, Retention retention, Actor actor) {
+    private final SequencedSet<GivenUp> givenUp = new LinkedHashSet<>();
+    private int givenUpAtSavepoint;
+
+    private record GivenUp(DocumentKey key, int user) {}
+
+    /** @param image the state, with the transaction's own dictionaries */
+    Retainer(Published state, Image image, Retention retention) {
         this.image = image;
         this.retention = retention;
-        this.actor = actor;
+        this.own = new OwnChanges(state, retention.delivery());
         this.stored = new RetainedDocuments(image);
     }
 
     void savepoint() {
         addedAtSavepoint = added;
+        givenUpAtSavepoint = givenUp.size();
     }
 
     void rollback() {
         added = addedAtSavepoint;
+        while (givenUp.size() > givenUpAtSavepoint) {
+            givenUp.removeLast();
+        }
     }
+
+    // ---- retaining
 
     /**
      * The copy to retain of a document that is being evicted, joined with any copy from an earlier eviction; null if none is needed.
@@ -53,9 +74,7 @@ final class Retainer {
      */
     @Nullable
     Document copyOf(Pending pending, Record record) {
-        if (retention.documentsMax() == 0
-                || !retention.delivery().isExpected(pending.key.collection())
-                || !(pending.isChanged() || isUnsynced(pending))) {
+        if (retention.documentsMax() == 0 || !isUndelivered(pending)) {
             return null;
         }
         Record earlier = earlierCopy(pending);
@@ -74,56 +93,81 @@ final class Retainer {
         return copy;
     }
 
-    /** The copy that an earlier eviction of the document has retained; null for none. */
+    private boolean isUndelivered(Pending pending) {
+        return pending.isChanged()
+                ? retention.delivery().isExpected(pending.key.collection())
+                : pending.base != null && own.isUndelivered(pending.base);
+    }
+
+    /** The present user's copy that an earlier eviction of the document has retained; null for none. */
     @Nullable
     Record earlierCopy(Pending pending) {
         Change.Evict evicted = pending.evicted();
-        return evicted == null || evicted.retained() == null
-                ? stored.get(pending.key)
-                : evicted.retained().record();
+        if (evicted != null && evicted.retained() != null) {
+            return evicted.retained().record();
+        }
+        Record copy = stored.get(pending.key);
+        return copy == null || givenUp.contains(new GivenUp(pending.key, stored.presentUser())) ? null : copy;
     }
 
-    /** Whether the stored document has a change that this store must still deliver. */
-    private boolean isUnsynced(Pending pending) {
-        Record record = pending.base;
-        DeliveryStatus delivery = retention.delivery();
-        if (record == null || delivery.isSettled(record, record.commit())) {
-            return false;
-        }
-        StoreId origin = origin(record);
-        if (origin == null) {
-            return true;
-        }
-        // The origin has the whole document.
-        if (delivery.endsAt(origin, pending.key.collection())) {
-            return false;
-        }
-        if (delivery.answersForAllAuthors()) {
-            return true;
-        }
-        long commit = newestOwnCommit(record.document(), pending.stub().lineage());
-        return commit > 0 && !delivery.isSettled(record, commit);
+    /** Suspends the present user's copy, whose changes end at this commit. */
+    SidePut suspension(DocumentKey key, long upTo, boolean wasVisible) {
+        Suspension earlier = stored.suspension(stored.presentUser(), key);
+        long after = Math.min(retention.delivery().settledUpTo(key.collection()), Math.max(0, upTo - 1));
+        return new Suspension(earlier == null ? after : Math.min(after, earlier.after()), upTo, wasVisible)
+                .put(image, stored.presentUser(), key);
     }
 
-    private @Nullable StoreId origin(Record record) {
-        byte[] key = Keys.change(image.collection(record.key().collection()), record.commit(), record.id());
-        byte[] value = image.snapshot().get(key);
-        return value == null
-                ? null
-                : Corruption.read(
-                        key, () -> ChangeValue.decode(new ByteReader(value)).origin(image.names()));
+    // ---- giving up
+
+    /** Whether the stored document, or the present user's copy of it, has a change that was refused. */
+    boolean isRefused(Pending pending) {
+        Record newest = pending.base == null ? stored.get(pending.key) : pending.base;
+        return newest != null && retention.delivery().refusal(newest) != null;
     }
 
-    /** The commit of this store's newest event that still has an effect on the document; 0 for none. */
-    private long newestOwnCommit(Document document, Stub.@Nullable Lineage lineage) {
-        Actor author = lineage == null ? actor : lineage.actor();
-        long newest = document.reap().get(author) == 0 ? 0 : document.reapCommit();
-        Arrivals arrivals = document.arrivals();
-        for (int i = 0; i < arrivals.size(); i++) {
-            if (arrivals.dot(i).actor().equals(author)) {
-                newest = Math.max(newest, arrivals.commit(i));
-            }
+    int presentUser() {
+        return stored.presentUser();
+    }
+
+    /** The number of the user with this id, or of the present user for null; -1 if the store does not know that user. */
+    int user(@Nullable String id) {
+        return id == null
+                ? presentUser()
+                : LoginTable.users(image).stream()
+                        .filter(user -> user.id().equals(id))
+                        .mapToInt(LoginTable.User::number)
+                        .findAny()
+                        .orElse(-1);
+    }
+
+    /** Drops the user's stored copy. Returns whether there was one. */
+    boolean giveUp(DocumentKey key, int user) {
+        return stored.get(user, key) != null && givenUp.add(new GivenUp(key, user));
+    }
+
+    /** Gives up the document's undelivered contents, except those that another user's version refers to. */
+    List<SidePut> contentRemovals(DocumentKey key, int user) {
+        Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
+                .filter(copy -> !givenUp.contains(new GivenUp(key, copy.user())))
+                .toList());
+        if (user != presentUser()) {
+            ofOthers.addAll(References.of(image.record(key)));
         }
-        return newest;
+        return new UndeliveredContents(image)
+                .of(key).stream()
+                        .filter(entry -> !ofOthers.contains(entry.id()))
+                        .flatMap(entry -> entry.removals().stream())
+                        .toList();
+    }
+
+    /** @param isChanged whether the transaction also writes or evicts the document */
+    List<Change.DocumentChange> releases(Predicate<DocumentKey> isChanged) {
+        SortedMap<DocumentKey, List<Integer>> users = new TreeMap<>();
+        givenUp.forEach(copy ->
+                users.computeIfAbsent(copy.key(), first -> new ArrayList<>()).add(copy.user()));
+        List<Change.DocumentChange> releases = new ArrayList<>();
+        users.forEach((key, numbers) -> releases.add(new Change.Release(key, numbers, !isChanged.test(key))));
+        return releases;
     }
 }

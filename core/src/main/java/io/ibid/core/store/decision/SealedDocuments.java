@@ -60,6 +60,28 @@ final class SealedDocuments {
         return List.copyOf(changes);
     }
 
+    /** Puts the releases before the other changes, without reading those into memory. */
+    static Iterable<Change.DocumentChange> after(
+            List<Change.DocumentChange> releases, Iterable<Change.DocumentChange> others) {
+        if (releases.isEmpty()) {
+            return others;
+        }
+        return () -> new Iterator<>() {
+            private final Iterator<Change.DocumentChange> first = releases.iterator();
+            private final Iterator<Change.DocumentChange> second = others.iterator();
+
+            @Override
+            public boolean hasNext() {
+                return first.hasNext() || second.hasNext();
+            }
+
+            @Override
+            public Change.DocumentChange next() {
+                return first.hasNext() ? first.next() : second.next();
+            }
+        };
+    }
+
     /** Null: there is nothing to do. */
     private Change.@Nullable DocumentChange change(Pending pending) {
         return pending.isChanged() ? write(pending) : pending.evicted();

@@ -31,6 +31,7 @@ import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
+import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
@@ -46,6 +47,7 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +91,7 @@ public final class Transaction implements Target {
         this.expected = new Expected(image, settings, head.spill());
         this.nextEpoch = image.identity().epoch();
         this.actor = head.actor(nextEpoch);
-        this.retainer = new Retainer(image, settings.retention(), actor);
+        this.retainer = new Retainer(head.newest(), image, settings.retention());
     }
 
     @Override
@@ -276,12 +278,16 @@ public final class Transaction implements Target {
             return false;
         }
         Document copy = retainer.copyOf(pending, record);
+        if (copy != null && retainer.isRefused(pending)) {
+            sidePuts.add(retainer.suspension(
+                    pending.key, pending.isChanged() ? head.commitId() + 1 : record.commit(), false));
+        }
         note(pending);
         Change.Evict evicted = pending.evicted();
         if (copy != null) {
             // What this transaction has written leaves the store with the copy, so the stub must cover it.
-            Edited retained = new Edited(pending.key, image, null, writer.encode(copy, Arrivals.PENDING, hlc));
-            evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stubAfterWrite(), record), retained);
+            evicted = new Change.Evict(
+                    pending.key, stubAfterEviction(pending.stubAfterWrite(), record), retained(pending, copy));
         } else if (evicted == null && pending.base != null) {
             evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stub(), pending.base));
         }
@@ -290,11 +296,84 @@ public final class Transaction implements Target {
         return true;
     }
 
+    @Override
+    public boolean giveUpRefused(String collection, DocumentId id) {
+        Pending pending = load(new DocumentKey(collection, id));
+        return !pending.isChanged()
+                && pending.evicted() == null
+                && retainer.isRefused(pending)
+                && giveUp(collection, id, null);
+    }
+
+    @Override
+    public boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
+        DocumentKey key = new DocumentKey(collection, id);
+        int user = retainer.user(userId);
+        if (user < 0) {
+            return false;
+        }
+        boolean hadCopy = retainer.giveUp(key, user);
+        List<SidePut> contents = retainer.contentRemovals(key, user);
+        sidePuts.addAll(contents);
+        if (user != retainer.presentUser()) {
+            return hadCopy || !contents.isEmpty();
+        }
+        Pending pending = load(key);
+        if (!hadCopy && pending.base == null && pending.encoded() == null && pending.evicted() == null) {
+            return !contents.isEmpty();
+        }
+        sidePuts.add(Suspension.removal(image, user, key));
+        evictWithoutTrace(pending, null);
+        return true;
+    }
+
+    /** Evicts a stored document or tombstone because of a login. Its undelivered changes stay as a suspended copy. */
+    void hide(DocumentKey key) {
+        Pending pending = load(key);
+        Record record = Objects.requireNonNull(pending.base);
+        Document copy = retainer.copyOf(pending, record);
+        if (copy != null) {
+            Record earlier = retainer.earlierCopy(pending);
+            sidePuts.add(
+                    retainer.suspension(key, Math.max(record.commit(), earlier == null ? 0 : earlier.commit()), true));
+        }
+        evictWithoutTrace(pending, copy);
+    }
+
+    /** Suspends a copy that the present user leaves to another user. */
+    void suspendCopy(Record copy, @Nullable Suspension earlier) {
+        sidePuts.add(retainer.suspension(copy.key(), copy.commit(), earlier != null && earlier.wasVisible()));
+        Pending pending = load(copy.key());
+        if (pending.base == null && pending.stub().copy() != null) {
+            evictWithoutTrace(pending, copy.document());
+        }
+    }
+
+    /** Leaves no copy in the stub, with which the next write of the document would bring the evicted changes back. */
+    private void evictWithoutTrace(Pending pending, @Nullable Document copy) {
+        note(pending);
+        Stub stub = pending.base == null || pending.evicted() != null
+                ? pending.stub()
+                : pending.stub().afterForgetting(pending.base.vv(), actor);
+        pending.evict(new Change.Evict(
+                pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy)));
+        pendings.written(pending.encodedBytes());
+    }
+
+    private Edited retained(Pending pending, Document copy) {
+        return new Edited(pending.key, image, null, writer.encode(copy, Arrivals.PENDING, hlc));
+    }
+
     private Stub stubAfterEviction(Stub before, Record evicted) {
         Stub stub = before.afterForgetting(evicted.vv(), actor);
         if (stub.wantsCopy(evicted.vv()) && mayKeepCopy(evicted)) {
             return stub.withCopy(evicted.document().extract(Known.NOTHING));
         }
+        return counted(stub);
+    }
+
+    /** Starts a new epoch once there are too many stubs. */
+    private Stub counted(Stub stub) {
         if (stub.ownHlc() != 0 && head.countsStub()) {
             nextEpoch = image.identity().epoch() + 1;
         }
@@ -414,11 +493,28 @@ public final class Transaction implements Target {
 
     /** What was decided: {@link Change#NOTHING} when nothing was written. The transaction is over. */
     public Change seal() {
-        sealed = true;
-        Iterable<Change.DocumentChange> documents = SealedDocuments.of(pendings, image, writer, hlc);
+        Iterable<Change.DocumentChange> documents = sealDocuments();
         if (!documents.iterator().hasNext()) {
             return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
         }
+        return commit(documents);
+    }
+
+    /** As {@link #seal}, but makes a commit even if no document has changed. */
+    Change sealAsCommit() {
+        return commit(sealDocuments());
+    }
+
+    private Iterable<Change.DocumentChange> sealDocuments() {
+        List<Change.DocumentChange> releases = retainer.releases(key -> {
+            Pending pending = pendings.get(key);
+            return pending != null && (pending.isChanged() || pending.evicted() != null);
+        });
+        sealed = true;
+        return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc));
+    }
+
+    private Change commit(Iterable<Change.DocumentChange> documents) {
         return new Change.Local(tick(), documents, sidePuts, head.effects(nextEpoch));
     }
 }

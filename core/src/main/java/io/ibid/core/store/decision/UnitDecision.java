@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,8 +132,12 @@ final class UnitDecision {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
         if (!unit.reception().admits(key) && !signed.admits(staged)) {
-            VersionVector here = unit.reception().mayReveal(key) ? head.vv(key) : VersionVector.EMPTY;
-            refuse(staged, here, new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER));
+            Refusals.Refused refused = new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER);
+            if (unit.reception().mayReveal(key)) {
+                refuse(staged, head.vv(key), refused);
+            } else {
+                refuseUnreadable(staged, refused);
+            }
             return true;
         }
         if (head.isAcceptable(vv)) {
@@ -155,6 +160,22 @@ final class UnitDecision {
                 : staged.vv().isAtMost(here);
         if (isNeedless) {
             refusals.count(refused.reason(), key);
+            refusals.passed(key);
+        } else {
+            refusals.add(key, refused);
+        }
+    }
+
+    /** A sender that may not read the document learns only whether its own events are here. */
+    private void refuseUnreadable(IncomingUnit.Staged staged, Refusals.Refused refused) {
+        DocumentKey key = staged.key();
+        VersionVector vv = staged.vv();
+        VersionVector here = head.vv(key);
+        boolean deletesNothing = staged.delta().isTombstone()
+                && IntStream.range(0, vv.size()).allMatch(i -> here.indexOf(vv.actor(i)) < 0);
+        if (unit.reception().interest(key.collection()) == Reception.Interest.NONE) {
+            refusals.count(refused.reason(), key);
+        } else if ((vv.isAtMost(here) || deletesNothing) && unit.reception().isWrittenBySender(vv)) {
             refusals.passed(key);
         } else {
             refusals.add(key, refused);
@@ -194,7 +215,7 @@ final class UnitDecision {
 
     /** A document that is not here is joined with its retained copy, if there is one. */
     private boolean fitsAbsent(IncomingUnit.Staged staged) {
-        Record copy = retained.get(staged.key());
+        Record copy = retained.toMerge(staged.key());
         if (copy != null) {
             return fits(copy, copy.vv(), staged.delta());
         }
@@ -233,7 +254,7 @@ final class UnitDecision {
             case NONE -> false;
             case SOME -> {
                 PlainDocument plain = staged.plain();
-                if (plain != null && retained.get(key) == null) {
+                if (plain != null && retained.toMerge(key) == null) {
                     yield unit.reception()
                             .selects(
                                     key.collection(),
@@ -248,7 +269,7 @@ final class UnitDecision {
 
     /** Judges an evicted document together with its retained copy, whose changes may have taken it out of the subscription. */
     private boolean isSelected(DocumentKey key, Document incoming) {
-        Record copy = retained.get(key);
+        Record copy = retained.toMerge(key);
         Document document = incoming;
         if (copy != null) {
             document = copy.document();

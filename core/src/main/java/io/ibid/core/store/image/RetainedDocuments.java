@@ -1,6 +1,7 @@
 package io.ibid.core.store.image;
 
 import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -9,20 +10,28 @@ import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the retained documents of one snapshot: the copies that EVICT has kept because they hold changes that no remote peer has yet. No
- * statement sees them. A copy's {@link Record#commit} is the commit that evicted it. Confined to one thread.
+ * Reads the retained documents of one snapshot: the copies that evictions have kept because they hold undelivered changes. No statement sees
+ * them. A document has at most one copy for each {@linkplain LoginTable user}. A copy's {@link Record#commit} is the commit that evicted it,
+ * which differs among the copies of one document. Confined to one thread.
  */
 public final class RetainedDocuments {
     private final Image image;
 
     /** Read on first use. Nearly always empty, which spares the lookups of single documents. */
     private @Nullable SortedMap<String, Size> sizes;
+
+    private @Nullable SortedSet<Integer> users;
+    private int presentUser = -1;
 
     /** How much is retained of a collection. */
     public record Size(long documents, long bytes) {
@@ -47,6 +56,16 @@ public final class RetainedDocuments {
 
     /** A retained copy, and its place in the order of evictions. */
     public record Entry(long commit, DocumentKey key) {}
+
+    /** One user's copy of a document. */
+    public record Copy(int user, Record record) {
+        public Entry entry() {
+            return new Entry(record.commit(), record.key());
+        }
+    }
+
+    /** A copy that is suspended. */
+    public record Suspended(int user, DocumentKey key, Suspension suspension) {}
 
     public RetainedDocuments(Image image) {
         this.image = image;
@@ -82,16 +101,126 @@ public final class RetainedDocuments {
         return sizes().values().stream().mapToLong(Size::documents).sum();
     }
 
-    /** The retained copy of a document, or null. */
-    public @Nullable Record get(DocumentKey key) {
-        return sizes().containsKey(key.collection()) ? read(key) : null;
+    public int presentUser() {
+        if (presentUser < 0) {
+            presentUser = LoginTable.presentNumber(image);
+        }
+        return presentUser;
     }
 
-    /** As {@link #get}, without trusting the sizes. */
-    public @Nullable Record read(DocumentKey key) {
-        byte[] stored = RetainedKeys.copy(image.collection(key.collection()), key.id());
+    /** The users who have copies. */
+    public SortedSet<Integer> users() {
+        SortedSet<Integer> known = users;
+        if (known == null) {
+            known = new TreeSet<>();
+            if (hasCopies(0)) {
+                known.add(0);
+            }
+            byte[] prefix = RetainedKeys.prefix(RetainedKeys.USER_COPY);
+            try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+                while (cursor.next()) {
+                    known.add(RetainedKeys.user(cursor.key()));
+                    cursor.seek(Keys.after(Arrays.copyOf(cursor.key(), RetainedKeys.documentOffset(cursor.key()))));
+                }
+            }
+            users = known;
+        }
+        return known;
+    }
+
+    public boolean hasCopies(int user) {
+        return !forEach(RetainedKeys.copies(user), cursor -> false);
+    }
+
+    /** The present user's copy of a document, or null. */
+    public @Nullable Record get(DocumentKey key) {
+        return sizes().containsKey(key.collection()) ? read(presentUser(), key) : null;
+    }
+
+    public @Nullable Record get(int user, DocumentKey key) {
+        return sizes().containsKey(key.collection()) ? read(user, key) : null;
+    }
+
+    /** The copy that a document is merged with when a remote peer brings it back: the present user's, unless it is suspended. */
+    public @Nullable Record toMerge(DocumentKey key) {
+        Record copy = get(key);
+        return copy == null || suspension(presentUser(), key) != null ? null : copy;
+    }
+
+    /** The copies of all users. */
+    public List<Copy> copies(DocumentKey key) {
+        return sizes().containsKey(key.collection()) ? readAll(key) : List.of();
+    }
+
+    /** Whether the document has copies, and none is the present user's. */
+    public boolean isOnlyOfOtherUsers(DocumentKey key) {
+        return get(key) == null && !copies(key).isEmpty();
+    }
+
+    /** As {@link #copies}, without trusting the sizes. */
+    public List<Copy> readAll(DocumentKey key) {
+        List<Copy> copies = new ArrayList<>(1);
+        for (int user : users()) {
+            Record record = read(user, key);
+            if (record != null) {
+                copies.add(new Copy(user, record));
+            }
+        }
+        return copies;
+    }
+
+    private @Nullable Record read(int user, DocumentKey key) {
+        byte[] stored = RetainedKeys.copy(user, image.collection(key.collection()), key.id());
         byte[] value = image.snapshot().get(stored);
-        return value == null ? null : Record.read(image.names(), image.ablation(), stored, key, value);
+        return value == null ? null : record(stored, value);
+    }
+
+    /** The copy that is stored under this key. */
+    public Record record(byte[] key, byte[] value) {
+        return Record.read(image.names(), image.ablation(), key, document(key), value);
+    }
+
+    /** The document in the key of a copy or of a suspension. */
+    public DocumentKey document(byte[] key) {
+        return image.documentKey(key, RetainedKeys.documentOffset(key));
+    }
+
+    /** Visits a user's copies until the visitor returns false. */
+    public void forEachCopy(int user, Predicate<Record> visitor) {
+        forEach(RetainedKeys.copies(user), cursor -> visitor.test(record(cursor.key(), cursor.value())));
+    }
+
+    public @Nullable Suspension suspension(int user, DocumentKey key) {
+        byte[] stored = RetainedKeys.suspension(user, image.collection(key.collection()), key.id());
+        byte[] value = image.snapshot().get(stored);
+        return value == null ? null : Corruption.read(stored, () -> Suspension.read(value));
+    }
+
+    /** Visits the suspended copies of all users until the visitor returns false. Returns whether it has accepted all. */
+    public boolean forEachSuspension(Predicate<Suspended> visitor) {
+        return forEach(RetainedKeys.prefix(RetainedKeys.SUSPENSION), cursor -> {
+            byte[] key = cursor.key();
+            Suspension suspension = Corruption.read(key, () -> Suspension.read(cursor.value()));
+            return visitor.test(new Suspended(RetainedKeys.user(key), document(key), suspension));
+        });
+    }
+
+    private boolean forEach(byte[] prefix, Predicate<Cursor> visitor) {
+        try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                if (!visitor.test(cursor)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** The contents that any of these copies refers to. */
+    public static SortedSet<AttachmentId> references(List<Copy> copies) {
+        SortedSet<AttachmentId> ids = new TreeSet<>();
+        copies.forEach(copy -> ids.addAll(References.of(copy.record())));
+        return ids;
     }
 
     /**

@@ -99,7 +99,7 @@ public final class Published implements AutoCloseable {
         return image().record(key);
     }
 
-    /** The document, or else its retained copy; null for neither. */
+    /** The document, or else the present user's retained copy; null for neither. */
     public @Nullable Record recordOrRetained(DocumentKey key) {
         Record record = record(key);
         return record == null ? retained().get(key) : record;
@@ -183,7 +183,7 @@ public final class Published implements AutoCloseable {
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)
                 || new UndeliveredContents(image()).get(id, key) != null
-                || References.of(retained().get(key)).contains(id);
+                || RetainedDocuments.references(retained().copies(key)).contains(id);
     }
 
     /** Some document with a token of this content in one of the accepted collections; null if there is none. */

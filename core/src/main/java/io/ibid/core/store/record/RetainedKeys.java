@@ -12,6 +12,11 @@ public final class RetainedKeys {
     public static final byte SIZE = 2;
     public static final byte REFERENCE = 3;
 
+    /** As {@link #COPY}, of a user whose number is not 0. */
+    public static final byte USER_COPY = 4;
+
+    public static final byte SUSPENSION = 5;
+
     private RetainedKeys() {}
 
     /** What all keys of a kind begin with. */
@@ -19,8 +24,37 @@ public final class RetainedKeys {
         return start(kind).toByteArray();
     }
 
-    public static byte[] copy(int collection, DocumentId id) {
-        return start(COPY).varint(collection).bytes(id.orderedKey()).toByteArray();
+    /** What the keys of all copies of a user begin with. */
+    public static byte[] copies(int user) {
+        return (user == 0 ? start(COPY) : start(USER_COPY).varint(user)).toByteArray();
+    }
+
+    public static byte[] copy(int user, int collection, DocumentId id) {
+        return new ByteWriter(64)
+                .bytes(copies(user))
+                .varint(collection)
+                .bytes(id.orderedKey())
+                .toByteArray();
+    }
+
+    public static byte[] suspension(int user, int collection, DocumentId id) {
+        return start(SUSPENSION)
+                .varint(user)
+                .varint(collection)
+                .bytes(id.orderedKey())
+                .toByteArray();
+    }
+
+    /** The user in the key of a copy or of a suspension. */
+    public static int user(byte[] key) {
+        return key[1] == COPY
+                ? 0
+                : Corruption.read(key, () -> Keys.reader(key).skip(1).varint(Integer.MAX_VALUE));
+    }
+
+    /** Where the document begins in the key of a copy or of a suspension. */
+    public static int documentOffset(byte[] key) {
+        return key[1] == COPY ? 2 : start(USER_COPY).varint(user(key)).toByteArray().length;
     }
 
     public static byte[] order(long commit, int collection, DocumentId id) {

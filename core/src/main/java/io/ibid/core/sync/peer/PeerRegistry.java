@@ -161,6 +161,14 @@ public final class PeerRegistry {
                 peer.setAside().withOutgoing(peer.setAside().outgoing().without(tombstones))));
     }
 
+    /** After a change of user, the former user's copies no longer count as set aside. */
+    public void dropGoneDocuments() {
+        try (Published now = published.get()) {
+            forEachWithSetAside(peer -> peer.setSetAside(
+                    peer.setAside().withOutgoing(peer.setAside().outgoing().withoutGone(now))));
+        }
+    }
+
     private void forEachWithSetAside(Consumer<PeerProgress> action) {
         setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byHash.get(key))));
     }
@@ -202,7 +210,12 @@ public final class PeerRegistry {
     public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes, Ablation ablation) {
         boolean hasServer = hadServer || byKey.values().stream().anyMatch(PeerProgress::isServer);
         return new PurgeHorizon(
-                deliveredUpTo, hasServer ? serverHas() : PurgeHorizon.NO_SERVER, setAside, scopes, ablation);
+                deliveredUpTo,
+                hasServer ? serverHas() : PurgeHorizon.NO_SERVER,
+                refusedByServers(),
+                setAside,
+                scopes,
+                ablation);
     }
 
     /** Whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */

@@ -4,6 +4,7 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.record.DocumentKey;
+import java.util.List;
 
 /**
  * Decides which tombstones may be purged without a remote peer missing the deletion. A store with a server keeps a tombstone until a server
@@ -12,7 +13,13 @@ import io.ibid.core.store.record.DocumentKey;
  * @param delivered the commit up to which all sessions had delivered everything when this was created
  * @param serverHas the commit up to which a server had everything then, or {@link #NO_SERVER}
  */
-record PurgeHorizon(long delivered, long serverHas, SetAsideIndex setAside, SyncScopes scopes, Ablation ablation)
+record PurgeHorizon(
+        long delivered,
+        long serverHas,
+        List<SetAsideList> refusedByServers,
+        SetAsideIndex setAside,
+        SyncScopes scopes,
+        Ablation ablation)
         implements Reaper.Guard {
     /** This store has never connected to a server. */
     static final long NO_SERVER = Long.MAX_VALUE;
@@ -23,6 +30,7 @@ record PurgeHorizon(long delivered, long serverHas, SetAsideIndex setAside, Sync
         boolean awaitsServer = serverHas != NO_SERVER && !(goesToServers && serverHas >= commit);
         return delivered >= commit
                 && !setAside.isRefusedForClock(key)
+                && refusedByServers.stream().noneMatch(list -> list.contains(key))
                 && (!awaitsServer || ablation.has(Ablation.Switch.NOANCHOR));
     }
 }

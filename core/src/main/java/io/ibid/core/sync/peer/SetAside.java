@@ -115,10 +115,7 @@ public record SetAside(
                     e.getMessage());
             return NONE.withOutgoing(SetAsideList.EMPTY.withUnlisted(0));
         }
-        SetAsideList outgoing = saved.outgoing();
-        return saved.withOutgoing(outgoing.without(outgoing.documents().keySet().stream()
-                .filter(key -> outgoing.isGone(key, opened))
-                .toList()));
+        return saved.withOutgoing(saved.outgoing().withoutGone(opened));
     }
 
     /**

@@ -22,6 +22,11 @@ public final class SetAsideIndex {
         return byPeer;
     }
 
+    /** The documents that do not sync to the peer. */
+    public SetAsideList outgoing(PeerKey peer) {
+        return byPeer.getOrDefault(peer, SetAside.NONE).outgoing();
+    }
+
     /** Like {@link #put}, and warns of the first document that cannot be sent to the peer. */
     void update(PeerKey peer, SetAside next) {
         SetAside before = byPeer.getOrDefault(peer, SetAside.NONE);

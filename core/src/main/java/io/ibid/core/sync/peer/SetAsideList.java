@@ -54,9 +54,19 @@ public final class SetAsideList {
 
     /** At the sender: whether the document is listed, but there is nothing of it to send any more. */
     public boolean isGone(DocumentKey key, Published now) {
+        return contains(key) && now.recordOrRetained(key) == null;
+    }
+
+    /** At the sender: this list without the documents that are {@linkplain #isGone gone}. */
+    SetAsideList withoutGone(Published now) {
+        return without(
+                documents.keySet().stream().filter(key -> isGone(key, now)).toList());
+    }
+
+    /** At the sender: the last commit of which the remote peer is sure to have this document's changes. */
+    public long mark(DocumentKey key) {
         Entry entry = documents.get(key);
-        return entry != null
-                && (entry.reason().outlivesEviction() ? now.recordOrRetained(key) : now.record(key)) == null;
+        return entry == null ? unlistedMark : Math.min(entry.mark(), unlistedMark);
     }
 
     public boolean isEmpty() {

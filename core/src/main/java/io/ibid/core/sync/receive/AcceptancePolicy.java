@@ -1,6 +1,9 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Authorship;
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.relay.VersionVerifier;
@@ -14,16 +17,23 @@ import io.ibid.core.sync.shared.SyncHost;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which documents this database accepts besides those that it holds: the ones that its subscriptions select, and on a server all.
  * So no remote peer can push what was not requested. Built on the loop, and read under the write lock.
  */
 final class AcceptancePolicy implements Reception {
+    // A sender's actors are hashes of its keys, and only so many are tried. A change by another one stays refused.
+    private static final int SENDER_EPOCHS = 256;
+    private static final int SENDER_SUCCESSORS = 7;
+
     private final Access access;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
@@ -36,6 +46,9 @@ final class AcceptancePolicy implements Reception {
 
     /** The collections for which some sender has completed an unfiltered query. */
     private final SortedSet<String> completeCollections = new TreeSet<>();
+
+    /** Derived on first use. */
+    private @Nullable Set<Actor> senderActors;
 
     AcceptancePolicy(ReceiveContext context) {
         SyncHost host = context.host();
@@ -78,6 +91,15 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean mayReveal(DocumentKey key) {
         return access.mayRead(remote, key);
+    }
+
+    @Override
+    public boolean isWrittenBySender(VersionVector events) {
+        if (senderActors == null) {
+            senderActors = Authorship.actors(
+                    remote.peerKey().bytes(), remote.storeId().bytes(), SENDER_EPOCHS, SENDER_SUCCESSORS);
+        }
+        return IntStream.range(0, events.size()).mapToObj(events::actor).allMatch(senderActors::contains);
     }
 
     @Override

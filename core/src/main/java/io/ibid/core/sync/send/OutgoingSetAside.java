@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -111,24 +112,29 @@ final class OutgoingSetAside {
     /**
      * Handles a REFUSED.
      *
-     * @return the documents that have changed since the last CUT, which deserve a retry
+     * @param ofOthers the documents of which the unit has carried only other users' copies, besides any stored version
+     * @return the documents that deserve a retry: they have changed since the last CUT, or the refusal may have meant another user's copy
      */
-    List<DocumentKey> on(Message.Refused refused, long lastCut) {
+    List<DocumentKey> on(Message.Refused refused, long lastCut, Set<DocumentKey> ofOthers) {
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
         List<DocumentKey> changed = new ArrayList<>();
+        List<DocumentKey> unlisted = new ArrayList<>();
         try (Published now = host.published()) {
             for (Message.Refusal refusal : refused.documents()) {
-                Record record = refusal.reason().outlivesEviction()
-                        ? now.recordOrRetained(refusal.key())
-                        : now.record(refusal.key());
-                if (record != null) {
-                    entries.put(refusal.key(), entry(refusal.reason(), record));
-                    if (record.commit() > lastCut) {
-                        changed.add(refusal.key());
+                DocumentKey key = refusal.key();
+                Record record = now.recordOrRetained(key);
+                if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, now))) {
+                    unlisted.add(key);
+                } else {
+                    entries.put(key, entry(refusal.reason(), record));
+                    if (record.commit() > lastCut || ofOthers.contains(key)) {
+                        changed.add(key);
                     }
                 }
             }
         }
+        send(new Message.SetAside(
+                null, unlisted.stream().filter(ofOthers::contains).toList()));
         add(entries, refused.isTruncated());
         progress.setSetAside(progress.setAside().withHeardReport(refused.report()));
         host.misdated()
@@ -136,6 +142,12 @@ final class OutgoingSetAside {
                         .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
                         .toList());
         return changed;
+    }
+
+    /** Whether the unit may have carried a change of the stored document that the remote peer lacks. */
+    private boolean mayBeMeant(Record record, Published now) {
+        return !remote.storeId().equals(now.origin(record.key()))
+                && (isListed(record.key()) || record.commit() > progress.acknowledged());
     }
 
     /** Lists a document that exceeds the limits of the wire. The remote peer will never report it, so the list is saved at once. */
@@ -212,14 +224,18 @@ final class OutgoingSetAside {
         inFlight.replaceAll((key, itsLane) -> itsLane == lane ? CLOSED : itsLane);
     }
 
-    /** @param isCaughtUp whether the remote peer has completed all its subscriptions */
-    void onAck(boolean isCaughtUp) {
+    /**
+     * @param isCaughtUp whether the remote peer has completed all its subscriptions
+     * @param hasRefusedCopy such a document stays listed although its stored version was accepted
+     */
+    void onAck(boolean isCaughtUp, Predicate<DocumentKey> hasRefusedCopy) {
         if (!inFlight.isEmpty()) {
             List<DocumentKey> accepted = inFlight.keySet().stream()
                     .filter(key -> Integer.valueOf(CLOSED).equals(inFlight.get(key)))
                     .toList();
             accepted.forEach(key -> inFlight.remove(key));
-            update(list().without(accepted));
+            update(list().without(
+                            accepted.stream().filter(hasRefusedCopy.negate()).toList()));
         }
         if (isFindingUnlisted && isCaughtUp) {
             isFindingUnlisted = false;

@@ -1,8 +1,12 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.env.Logs;
+import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.RetainedDocuments.Copy;
 import io.ibid.core.store.image.RetainedDocuments.Entry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -10,15 +14,16 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.shared.Deliveries;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Offers the {@link RetainedDocuments} to one remote peer, on the live lane, and finds out which of them it has. Every CUT waits until all
@@ -28,10 +33,17 @@ import org.slf4j.Logger;
  * as unwanted, so only a digest confirms: the peer acknowledges a digest if it has that version, and otherwise states in NEED what it has. It
  * is then sent the copy if it has an older version or subscribes to it, and after the ACK a second digest.
  *
+ * <p>A copy is sent only if both this peer's login and the last login of its author may write the document. Of any other copy, a server is
+ * only asked whether it has the changes already: by a digest of this store's own events.
+ *
  * <p>The maps hold at most one entry for each retained document. Loop only.
  */
 final class RetainedOffers {
-    private static final Logger log = Logs.of(RetainedOffers.class);
+    private static final long FIRST_RETRY_MS = 2_000;
+    private static final long RETRY_MS_MAX = 60_000;
+
+    /** Keeps the retries of many refused copies to a few bytes a second. */
+    private static final long RETRY_MS_PER_DOCUMENT = 1_000;
 
     private final SendContext context;
     private final RemotePeer remote;
@@ -51,6 +63,16 @@ final class RetainedOffers {
     /** Closed by a CUT whose unit is not acknowledged yet. */
     private final Map<DocumentKey, Offer> closed = new TreeMap<>();
 
+    /** Refused or unsendable in this session. The scan skips these. */
+    private final Map<DocumentKey, Offer> refused = new TreeMap<>();
+
+    /** Questions about other users' copies that wait for the next unit. Their refusals must not overflow a REFUSED, which would hold back the present user. */
+    private final List<DocumentKey> postponed = new ArrayList<>();
+
+    private long askedBytes;
+    private long retryMs = FIRST_RETRY_MS;
+    private boolean isRetryScheduled;
+
     private enum Scan {
         /** There may be entries after the position. */
         BEHIND,
@@ -60,14 +82,20 @@ final class RetainedOffers {
     }
 
     private enum Step {
+        /** Not chosen yet: it depends on the remote peer's role and on who may write the document. */
+        START,
+        QUESTION,
         FIRST_DIGEST,
         COPY_IF_SELECTED,
         COPY,
         SECOND_DIGEST
     }
 
-    /** @param commit of the copy that was offered: a later eviction of the document replaces it */
-    private record Offer(Step step, long commit) {}
+    /**
+     * @param copies those that were offered: a later eviction of the document replaces one
+     * @param isOfOthers whether none of them is the present user's
+     */
+    private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {}
 
     RetainedOffers(SendContext context, SendLanes lanes) {
         this.context = context;
@@ -101,26 +129,26 @@ final class RetainedOffers {
         if (isCaughtUp()) {
             return true;
         }
-        RetainedDocuments retained = snapshot.retained();
+        Round round = new Round(snapshot);
         while (!queued.isEmpty()) {
             if (stream().isFull()) {
                 return false;
             }
             Map.Entry<DocumentKey, Step> next = queued.pollFirstEntry();
-            offer(retained, next.getKey(), next.getValue());
+            round.offer(next.getKey(), next.getValue());
         }
-        return continueScan(retained);
+        return continueScan(round);
     }
 
-    private boolean continueScan(RetainedDocuments retained) {
-        List<Entry> entries = retained.after(position, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
+    private boolean continueScan(Round round) {
+        List<Entry> entries = round.retained.after(position, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
         for (Entry entry : entries) {
             if (stream().isFull()) {
                 return false;
             }
             position = entry;
-            if (lanes.covers(entry.key().collection())) {
-                offer(retained, entry.key(), firstStep());
+            if (lanes.covers(entry.key().collection()) && !isIn(open, entry) && !isIn(refused, entry)) {
+                round.offer(entry.key(), Step.START);
             }
         }
         if (SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(entries.size())) {
@@ -132,21 +160,101 @@ final class RetainedOffers {
         return true;
     }
 
-    private Step firstStep() {
-        return remote.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST;
+    private static boolean isIn(Map<DocumentKey, Offer> offers, Entry entry) {
+        Offer offer = offers.get(entry.key());
+        return offer != null && offer.copies.contains(entry);
     }
 
-    private void offer(RetainedDocuments retained, DocumentKey key, Step step) {
-        Record copy = context.mayShare(key) ? retained.get(key) : null;
-        if (copy == null || (step == Step.COPY_IF_SELECTED && !lanes.selects(copy))) {
-            return;
+    /** Makes the offers of one snapshot. */
+    private final class Round {
+        private final RetainedDocuments retained;
+        private final OwnChanges own;
+        private final Published snapshot;
+        private final Map<Integer, Permissions> authors = new TreeMap<>();
+
+        Round(Published snapshot) {
+            this.snapshot = snapshot;
+            this.retained = snapshot.retained();
+            this.own = new OwnChanges(snapshot, context.host().deliveries());
         }
-        boolean isDigest = step == Step.FIRST_DIGEST || step == Step.SECOND_DIGEST;
-        // A copy that cannot be sent counts as refused for good, like those that a server refuses.
-        if (stream().write(copy, Known.NOTHING, isDigest) || remote.isServer()) {
-            open.put(key, new Offer(isDigest ? step : Step.COPY, copy.commit()));
-        } else {
-            context.setAside().clearIfGone(key);
+
+        void offer(DocumentKey key, Step wanted) {
+            refused.remove(key);
+            List<Copy> all = context.mayShare(key) ? retained.copies(key) : List.of();
+            List<Copy> permitted =
+                    all.stream().filter(this::isPermittedByAuthor).toList();
+            boolean mayWrite =
+                    context.host().access().login().grant().permissions().mayWrite(key.collection(), key.id());
+            if (wanted != Step.START) {
+                send(key, wanted, permitted);
+            } else if (mayWrite && !permitted.isEmpty()) {
+                send(key, remote.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
+            } else if (!all.isEmpty() && remote.isServer() && remote.reportsRefusals()) {
+                ask(key, all);
+            }
+        }
+
+        private boolean isPresent(Copy copy) {
+            return copy.user() == retained.presentUser();
+        }
+
+        private boolean isPermittedByAuthor(Copy copy) {
+            DocumentKey key = copy.record().key();
+            return isPresent(copy)
+                    || authors.computeIfAbsent(copy.user(), this::permissionsOf).mayWrite(key.collection(), key.id());
+        }
+
+        private Permissions permissionsOf(int number) {
+            return LoginTable.users(snapshot.image()).stream()
+                    .filter(user -> user.number() == number)
+                    .map(user -> Permissions.parse(user.permissions()))
+                    .findAny()
+                    .orElse(Permissions.NONE);
+        }
+
+        /** A refusal names only the document, so the present user's copy is asked about alone. */
+        private void ask(DocumentKey key, List<Copy> all) {
+            List<Copy> present = all.stream().filter(this::isPresent).toList();
+            if (!present.isEmpty()) {
+                send(key, Step.QUESTION, present);
+            } else if (!SyncThreshold.SET_ASIDE_BYTES.isExceededBy(askedBytes + Refusals.listedBytes(key))) {
+                askedBytes += Refusals.listedBytes(key);
+                send(key, Step.QUESTION, all);
+            } else if (askedBytes > 0) {
+                postponed.add(key);
+            }
+        }
+
+        private void send(DocumentKey key, Step step, List<Copy> copies) {
+            if (copies.isEmpty()
+                    || (step == Step.COPY_IF_SELECTED
+                            && copies.stream().map(Copy::record).noneMatch(lanes::selects))) {
+                return;
+            }
+            Step sent = step == Step.COPY_IF_SELECTED ? Step.COPY : step;
+            List<Copy> written = new ArrayList<>();
+            for (Copy copy : copies) {
+                Record record = copy.record();
+                if (sent == Step.QUESTION
+                        ? stream().writeDigest(record, own.versionToDeliver(record))
+                        : stream().write(record, Known.NOTHING, sent != Step.COPY)) {
+                    written.add(copy);
+                } else if (isPresent(copy)) {
+                    refused.put(key, offer(sent, List.of(copy)));
+                } else {
+                    lanes.live().enqueueRetry(key); // takes the document off the list again
+                }
+            }
+            if (!written.isEmpty()) {
+                open.put(key, offer(sent, written));
+            }
+        }
+
+        private Offer offer(Step step, List<Copy> copies) {
+            return new Offer(
+                    step,
+                    copies.stream().map(Copy::entry).toList(),
+                    copies.stream().noneMatch(this::isPresent));
         }
     }
 
@@ -157,13 +265,14 @@ final class RetainedOffers {
     void onCut() {
         closed.putAll(open);
         open.clear();
+        askedBytes = 0;
     }
 
     /** A remote peer asks by FORGET for what it has refused and would accept now. */
     void on(Message.Forget forget) {
         forget.documents().stream()
                 .filter(context.setAside()::isListed)
-                .forEach(key -> queued.putIfAbsent(key, firstStep()));
+                .forEach(key -> queued.putIfAbsent(key, Step.START));
     }
 
     /** The remote peer has dropped all entries of these documents from the unit. */
@@ -177,31 +286,61 @@ final class RetainedOffers {
     }
 
     /**
-     * The remote peer has left these documents out of the unit that it is about to acknowledge. A server's refusal is final, so its ACK
-     * releases the copy, unless only the timestamp was too far ahead. All other copies stay.
+     * The remote peer has left these documents out of the unit that it is about to acknowledge. Their copies stay.
+     *
+     * @return the documents of which only other users' copies were offered
      */
-    void on(Message.Refused refused) {
-        Map<DocumentKey, Offer> discarded = new TreeMap<>();
-        for (Message.Refusal refusal : refused.documents()) {
+    Set<DocumentKey> on(Message.Refused report) {
+        Set<DocumentKey> ofOthers = new TreeSet<>();
+        for (Message.Refusal refusal : report.documents()) {
             Offer offer = closed.remove(refusal.key());
-            if (offer != null && remote.isServer() && refusal.reason() != SetAsideReason.CLOCK) {
-                if (discarded.isEmpty()) {
-                    log.warn(
-                            "server {} refuses evicted document {} in {} ({}): its unsynced changes are discarded, as are those of others like it",
-                            remote.peerKey(),
-                            refusal.key().id(),
-                            refusal.key().collection(),
-                            refusal.reason().label());
+            if (offer != null) {
+                refused.put(refusal.key(), offer);
+                if (offer.isOfOthers) {
+                    ofOthers.add(refusal.key());
                 }
-                discarded.put(refusal.key(), offer);
             }
         }
-        if (refused.isTruncated()) {
+        if (report.isTruncated() && !closed.isEmpty()) {
             // Any other one may have been refused too. With fewer refusals, the next round will tell.
             closed.clear();
-            scan = discarded.isEmpty() ? scan : Scan.RESTART_PENDING;
+            scan = report.documents().isEmpty() ? scan : Scan.RESTART_PENDING;
         }
-        closed.putAll(discarded);
+        scheduleRetry();
+        return ofOthers;
+    }
+
+    /** Whether the present user's copy of the document was refused in this session. */
+    boolean isRefused(DocumentKey key) {
+        Offer offer = refused.get(key);
+        return offer != null && !offer.isOfOthers;
+    }
+
+    /** Another peer may bring a server the refused changes. The server reports that only for listed documents that this peer may read. */
+    private void scheduleRetry() {
+        long documents = remote.isServer() && !isRetryScheduled ? toRetry().count() : 0;
+        if (documents > 0) {
+            isRetryScheduled = true;
+            context.timers()
+                    .after(
+                            Math.max(retryMs, documents * RETRY_MS_PER_DOCUMENT),
+                            () -> context.session().event(this::retry));
+            retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
+        }
+    }
+
+    private Stream<DocumentKey> toRetry() {
+        return refused.entrySet().stream()
+                .filter(each -> each.getValue().isOfOthers
+                        || (each.getValue().step == Step.QUESTION
+                                && !context.host().access().mayReceive(each.getKey())))
+                .map(Map.Entry::getKey);
+    }
+
+    private void retry() {
+        isRetryScheduled = false;
+        toRetry().forEach(key -> queued.putIfAbsent(key, Step.START));
+        context.wake().run();
     }
 
     /** Releases the copies whose delivery the ACK confirms, and queues the second digests. */
@@ -215,13 +354,15 @@ final class RetainedOffers {
                     lacking.add(key);
                 }
             } else if (offer.step != Step.COPY || remote.isServer()) {
-                confirmed.add(new Entry(offer.commit, key));
+                confirmed.addAll(offer.copies);
             } else if (!open.containsKey(key)) {
                 // An open offer may be of a newer copy. A NEED of that one must not pass for a refusal of this one.
                 queued.put(key, Step.SECOND_DIGEST);
             }
         });
         closed.clear();
+        postponed.forEach(key -> queued.putIfAbsent(key, Step.START));
+        postponed.clear();
         deliveries.release(confirmed);
         // The remote peer assumes that we hold what we sent it. A release reports the eviction again by itself.
         if (!lacking.isEmpty()) {

@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.relay.Handover;
@@ -167,6 +168,11 @@ final class SendStream {
     /** Writes an entry without checking access. If it exceeds the limits of the wire, sets the document aside and returns false. */
     boolean write(Record record, Known base, boolean isDigest) {
         return write(record, base, isDigest, Handover.UNSIGNED);
+    }
+
+    /** Like {@link #write}, for a digest of some of the document's events. */
+    boolean writeDigest(Record record, VersionVector events) {
+        return writeDelta(record, Delta.digest(events), true, Handover.UNSIGNED);
     }
 
     private boolean write(Record record, Known base, boolean isDigest, byte[] signature) {

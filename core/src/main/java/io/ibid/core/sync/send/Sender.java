@@ -352,7 +352,7 @@ public final class Sender {
         unit.on(ack);
         context.staging().onAck();
         context.statistics().onAck();
-        context.setAside().onAck(!lanes.hasBackfill());
+        context.setAside().onAck(!lanes.hasBackfill(), retained::isRefused);
         retained.onAck();
         if (context.repairs().onAck()) {
             loadRepairs();
@@ -378,8 +378,9 @@ public final class Sender {
                     refused.documents().stream()
                             .filter(refusal -> context.mayRead(refusal.key()))
                             .toList());
-            retained.on(readable);
-            context.setAside().on(readable, unit.lastCut()).forEach(lanes.live()::enqueueRetry);
+            context.setAside()
+                    .on(readable, unit.lastCut(), retained.on(readable))
+                    .forEach(lanes.live()::enqueueRetry);
             pump.wake();
         } else {
             context.setAside().setStatedReport(refused.report());

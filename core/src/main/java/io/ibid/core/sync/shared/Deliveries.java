@@ -10,19 +10,29 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.ReleaseDecision;
 import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.SetAside;
+import io.ibid.core.sync.peer.SetAsideIndex;
+import io.ibid.core.sync.peer.SetAsideList;
+import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -34,11 +44,26 @@ import org.slf4j.Logger;
 public final class Deliveries implements DeliveryStatus {
     private static final Logger log = Logs.of(Deliveries.class);
 
+    /** The local state that holds {@link #savedScopes}. */
+    private static final String NAMESPACE = "sync";
+
+    private static final String WITHHELD = "withheld from servers";
+
     private final boolean isServer;
+    private final SetAsideIndex setAside;
     private final Clock clock;
     private final Writer writer;
     private final Map<PeerKey, Receipt> receipts = new ConcurrentSkipListMap<>();
     private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
+    private volatile boolean areScopesSet;
+
+    /**
+     * The scopes that withhold a collection from servers, now or at a server's last acknowledgement. They are stored, because after a
+     * restart that acknowledgement proves nothing about these collections. Null if none were stored.
+     */
+    private volatile @Nullable SyncScopes savedScopes;
+
+    private boolean isChangingUser;
 
     // These only ever become true.
     private volatile boolean expectsUpstream;
@@ -58,10 +83,12 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /** @param opened the store as it was opened */
-    public Deliveries(boolean isServer, Clock clock, Writer writer, Published opened) {
+    public Deliveries(boolean isServer, Clock clock, Writer writer, Published opened, SetAsideIndex setAside) {
         this.isServer = isServer;
         this.clock = clock;
         this.writer = writer;
+        this.setAside = setAside;
+        this.savedScopes = loadScopes(opened);
         List<Acknowledgement> saved = opened.acknowledgements();
         expectsRemotePeer = !saved.isEmpty()
                 || !opened.tokens().isEmpty()
@@ -72,7 +99,15 @@ public final class Deliveries implements DeliveryStatus {
                 expectServer();
             } else if (row.isServer()) {
                 expectServer();
-                receipts.put(PeerKey.of(row.peerKey()), receipt(row.storeId(), true, row.commit(), any -> true));
+                receipts.put(
+                        PeerKey.of(row.peerKey()),
+                        new Receipt(
+                                row.storeId(),
+                                true,
+                                row.commit(),
+                                any -> true,
+                                Objects.requireNonNullElse(savedScopes, scopes),
+                                clock.wallMs()));
             }
         }
     }
@@ -107,6 +142,11 @@ public final class Deliveries implements DeliveryStatus {
 
     public void restrictTo(SyncScopes next) {
         scopes = next;
+        areScopesSet = true;
+        // Without stored scopes, those of an earlier acknowledgement stay unknown until the next one.
+        if (!isServer && knowsScopes()) {
+            saveScopes();
+        }
     }
 
     public void met(RemotePeer remote) {
@@ -126,14 +166,59 @@ public final class Deliveries implements DeliveryStatus {
     public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
         if (deliversTo(remote)) {
             receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
+            if (remote.isServer()) {
+                saveScopes();
+            }
         }
     }
 
-    /** The scopes in force, and those under which each server has last acknowledged. A scope may have opened since. */
-    public List<SyncScopes> scopesTowardServers() {
+    private void saveScopes() {
+        SortedMap<String, SyncScope> withheld = new TreeMap<>();
         Stream<SyncScopes> acknowledged =
                 receipts.values().stream().filter(Receipt::isServer).map(Receipt::scopes);
-        return Stream.concat(Stream.of(scopes), acknowledged).distinct().toList();
+        Stream.concat(acknowledged, Stream.of(scopes))
+                .forEach(each -> each.byCollection().forEach((collection, scope) -> {
+                    if (!scope.admits(true)) {
+                        withheld.put(collection, scope);
+                    }
+                }));
+        SyncScopes next = new SyncScopes(withheld);
+        if (!next.equals(savedScopes)) {
+            savedScopes = next;
+            Value.Struct.Builder names = Value.Struct.builder();
+            withheld.forEach((collection, scope) -> names.put(collection, Value.of(scope.name())));
+            List<SidePut> puts = List.of(LocalStateTable.put(NAMESPACE, WITHHELD, names.build()));
+            writer.submit(head -> head.localState(puts), decided -> {
+                if (decided instanceof Decided.Failed) {
+                    savedScopes = null; // the next acknowledgement saves them again
+                }
+            });
+        }
+    }
+
+    private static @Nullable SyncScopes loadScopes(Published opened) {
+        if (!(LocalStateTable.get(opened.image().snapshot(), NAMESPACE, WITHHELD) instanceof Value.Struct names)) {
+            return null;
+        }
+        SortedMap<String, SyncScope> withheld = new TreeMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            if (names.value(i) instanceof Value.Text(String scope)) {
+                withheld.put(names.name(i), SyncScope.valueOf(scope));
+            }
+        }
+        return new SyncScopes(withheld);
+    }
+
+    @Override
+    public boolean knowsScopes() {
+        return savedScopes != null
+                || receipts.values().stream().noneMatch(receipt -> receipt.isServer && receipt.commit > 0);
+    }
+
+    @Override
+    public boolean isLocal(String collection) {
+        SyncScopes known = areScopesSet ? scopes : Objects.requireNonNullElse(savedScopes, scopes);
+        return !isExpected(collection) || known.of(collection) == SyncScope.LOCAL_PEER_ONLY;
     }
 
     /** Drops the receipts that are older than this, except those of servers. */
@@ -155,12 +240,55 @@ public final class Deliveries implements DeliveryStatus {
         return expectsUpstream;
     }
 
-    /** An acknowledgement also passes the documents that the remote peer has refused: evicting one of those discards it. */
+    // An acknowledgement also passes the documents that are set aside. They are listed before it arrives, so read the
+    // receipt first.
+
     @Override
     public boolean isSettled(Record record, long commit) {
-        String collection = record.key().collection();
-        return receipts.values().stream()
-                .anyMatch(receipt -> endsAt(receipt.isServer, collection) && receipt.covers(record, commit));
+        DocumentKey key = record.key();
+        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
+            Receipt receipt = each.getValue();
+            if (endsAt(receipt.isServer, key.collection())
+                    && receipt.covers(record, commit)
+                    && commit <= setAside.outgoing(each.getKey()).mark(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public long settledUpTo(String collection) {
+        long settled = 0;
+        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
+            Receipt receipt = each.getValue();
+            if (receipt.isServer
+                    && endsAt(true, collection)
+                    && receipt.scopes.of(collection).admits(true)) {
+                settled = Math.max(
+                        settled,
+                        Math.min(
+                                receipt.commit, setAside.outgoing(each.getKey()).leastMark()));
+            }
+        }
+        return settled;
+    }
+
+    @Override
+    public @Nullable String refusal(Record record) {
+        DocumentKey key = record.key();
+        for (Map.Entry<PeerKey, SetAside> each : setAside.byPeer().entrySet()) {
+            SetAsideList.Entry listed = each.getValue().outgoing().documents().get(key);
+            Receipt receipt = receipts.get(each.getKey());
+            if (listed == null || !endsAt(receipt != null && receipt.isServer, key.collection())) {
+                continue;
+            }
+            // A clock may have been corrected since, so a later change is not refused until the remote peer says so.
+            if (listed.reason() != SetAsideReason.CLOCK || receipt == null || record.commit() <= receipt.commit) {
+                return listed.reason().label();
+            }
+        }
+        return null;
     }
 
     @Override
@@ -177,6 +305,15 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     // ---- retained documents
+
+    /** Whether the store still shows the work of a former user, which no session may send under the new login. */
+    public boolean isChangingUser() {
+        return isChangingUser;
+    }
+
+    public void setChangingUser(boolean isChanging) {
+        isChangingUser = isChanging;
+    }
 
     /** Drops retained copies that are delivered, in several commits if there are many. */
     public void release(List<RetainedDocuments.Entry> confirmed) {

@@ -2,8 +2,10 @@ package io.ibid.core.sync.status;
 
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.PeerProgress;
@@ -105,6 +107,7 @@ public final class SyncStatus {
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
+        undelivered.add(new UndeliveredDocuments(host.deliveries()));
         refresh();
     }
 
@@ -199,6 +202,13 @@ public final class SyncStatus {
         return undelivered;
     }
 
+    /** The undelivered work at this moment. */
+    public List<Undelivered> undeliveredWork() {
+        try (Published now = host.published()) {
+            return undelivered.list(now);
+        }
+    }
+
     /** Whether a server has a commit that its synced commit has passed. It passes the commits of other users without them. */
     public boolean isDelivered(long commit) {
         try (Published now = host.published()) {
@@ -226,6 +236,11 @@ public final class SyncStatus {
                 new ReadOnlyCollection("peer_access", this::accessRows),
                 new ReadOnlyCollection("authors", this::authorRows),
                 subscriptions,
+                new ReadOnlyCollection(
+                        SystemTarget.UNDELIVERED,
+                        () -> undeliveredWork().stream()
+                                .map(UndeliveredWork::row)
+                                .toList()),
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
                 degradations);
     }
@@ -289,16 +304,9 @@ public final class SyncStatus {
         return rows;
     }
 
-    /** By collection, the evicted documents that are retained until a remote peer has their changes. */
     private List<Value.Struct> unsyncedEvictionRows() {
         try (Published now = host.published()) {
-            return now.retained().sizes().entrySet().stream()
-                    .map(collection -> Value.Struct.builder()
-                            .put("_id", Value.of(collection.getKey()))
-                            .put("documents", Value.of(collection.getValue().documents()))
-                            .put("bytes", Value.of(collection.getValue().bytes()))
-                            .build())
-                    .toList();
+            return undelivered.hiddenByCollection(now);
         }
     }
 }

@@ -2,12 +2,23 @@ package io.ibid.core.sync.status;
 
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
+import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The undelivered work of all sources, from which the status and the waits derive. See docs/eviction.md. Any thread. */
 public final class UndeliveredWork implements UndeliveredSource {
+    private static final int ID_BYTES = 16;
+
     private volatile List<UndeliveredSource> sources = List.of();
 
     UndeliveredWork() {}
@@ -32,5 +43,59 @@ public final class UndeliveredWork implements UndeliveredSource {
     @Override
     public boolean holdsBack(Published now, long commit) {
         return sources.stream().anyMatch(source -> source.holdsBack(now, commit));
+    }
+
+    /** A row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id can be. */
+    static Value.Struct row(Undelivered work) {
+        AttachmentId content = work.content();
+        Value.Struct.Builder row = Value.Struct.builder()
+                .put("collection", Value.of(work.document().collection()))
+                .put("document_id", work.document().id().value())
+                .put("user_id", work.userId() == null ? Value.NULL : Value.of(work.userId()));
+        if (content != null) {
+            row.put("attachment_id", Value.of(content.toString()));
+        }
+        Value.Struct names = row.build();
+        Value.Struct.Builder all = Value.Struct.builder();
+        for (int i = 0; i < names.size(); i++) {
+            all.put(names.name(i), names.value(i));
+        }
+        return all.put(
+                        "_id",
+                        Value.of(HexFormat.of().formatHex(Sha256.digest().digest(Cbor.encode(names)), 0, ID_BYTES)))
+                .put("kind", Value.of(work.kind().name().toLowerCase(Locale.ROOT)))
+                .put("state", Value.of(work.isHidden() ? "hidden" : "visible"))
+                .put("reason", Value.of(work.reason()))
+                .put("bytes", Value.of(work.bytes()))
+                .build();
+    }
+
+    /** The rows of {@code system:unsynced_evictions}. The store counts the retained copies, so they need not be listed. */
+    List<Value.Struct> hiddenByCollection(Published now) {
+        SortedMap<String, Size> copies = now.retained().sizes();
+        SortedMap<String, Size> contents = new TreeMap<>();
+        sources.stream()
+                .filter(source -> !(source instanceof UndeliveredDocuments))
+                .flatMap(source -> source.list(now).stream())
+                .filter(Undelivered::isHidden)
+                .forEach(work -> contents.merge(work.document().collection(), new Size(1, work.bytes()), Size::plus));
+        return Stream.concat(copies.keySet().stream(), contents.keySet().stream())
+                .distinct()
+                .sorted()
+                .map(collection -> hiddenRow(
+                        collection,
+                        copies.getOrDefault(collection, Size.NONE),
+                        contents.getOrDefault(collection, Size.NONE)))
+                .toList();
+    }
+
+    private static Value.Struct hiddenRow(String collection, Size copies, Size contents) {
+        return Value.Struct.builder()
+                .put("_id", Value.of(collection))
+                .put("documents", Value.of(copies.documents()))
+                .put("bytes", Value.of(copies.bytes()))
+                .put("contents", Value.of(contents.documents()))
+                .put("content_bytes", Value.of(contents.bytes()))
+                .build();
     }
 }

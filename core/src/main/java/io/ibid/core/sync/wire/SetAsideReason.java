@@ -19,12 +19,12 @@ public enum SetAsideReason {
 
     PERMISSION(
             "permissionDenied",
-            "the sender may not write it, or the receiver may not read it; grant the permission, or evict the document at the sender"),
+            "the sender may not write it, or the receiver may not read it; grant the permission, or give the change up at the sender with an EVICT that names the document's _id"),
 
     BOUNDS(
             "documentTooManyWriters",
             "it has more writers or separate writes than the receiver accepts; upgrade the receiver if it is of an earlier release,"
-                    + " or else delete or evict the document");
+                    + " or else delete the document, or evict it by its _id");
 
     private static final SetAsideReason[] BY_CODE = values();
 
@@ -47,11 +47,6 @@ public enum SetAsideReason {
     /** Whether the receiver stops refusing a version once another peer has brought it. */
     public boolean isMootOnceHeld() {
         return this == CLOCK || this == PERMISSION;
-    }
-
-    /** Whether a retained copy is listed like the document. Other refusals last, and an evicted document cannot be edited. */
-    public boolean outlivesEviction() {
-        return this == CLOCK;
     }
 
     /** The {@code reason} in {@code system:sync_degradations}. */

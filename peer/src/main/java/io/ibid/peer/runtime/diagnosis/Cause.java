@@ -44,6 +44,8 @@ public enum Cause {
     SYNC_SCOPE(
             "If the collection should sync, remove it from user_collection_sync_scopes on the peer that withholds it."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
+    UNDELIVERED_WORK(
+            "Log in as its author with the permission to write it, or give it up with DELETE FROM system:undelivered."),
     DOCUMENTS_SET_ASIDE("system:sync_degradations lists the documents, each with its remedy.");
 
     private final String remedy;

@@ -83,6 +83,7 @@ public final class SyncDiagnosis implements SystemCollection {
                             ConnectionCheck.findings(facts),
                             DiscoveryCheck.findings(facts),
                             DataCheck.findings(facts),
+                            UndeliveredCheck.findings(database, snapshot),
                             ScopeCheck.findings(facts, history),
                             RelayCheck.findings(facts, history))
                     .flatMap(List::stream)

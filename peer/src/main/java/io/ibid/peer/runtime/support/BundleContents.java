@@ -32,6 +32,7 @@ final class BundleContents {
             "sync_subscriptions",
             "sync_degradations",
             "sync_diagnosis",
+            "undelivered",
             "unsynced_evictions",
             "transports_info");
 

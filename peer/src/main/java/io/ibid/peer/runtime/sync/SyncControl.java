@@ -13,6 +13,7 @@ import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.peer.Subscriptions;
 import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.thread.Loop;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,6 +52,9 @@ public final class SyncControl {
     public static final String REMEMBERED_SOURCE = "remembered";
 
     private static final Logger LOG = Logs.of(SyncControl.class);
+
+    /** A loop that has ended runs no more tasks, so a wait for one looks at the phase this often. */
+    private static final long CLOSE_CHECK_MS = 100;
 
     /** STOPPED and ACTIVE alternate until the database closes. In CLOSED the loop may have ended, so nothing may wait for it. */
     private enum Phase {
@@ -75,8 +80,11 @@ public final class SyncControl {
     /** The credential that the core knows of; guarded by {@link #publishing}. */
     private @Nullable PeerCredential published;
 
+    /** Opens when the store agrees with {@link #published}. */
+    private volatile CountDownLatch applied = new CountDownLatch(0);
+
     private List<String> configured = List.of();
-    private Phase phase = Phase.STOPPED;
+    private volatile Phase phase = Phase.STOPPED;
 
     /** @param onStart runs after each call of {@link #start} that succeeds */
     public SyncControl(
@@ -112,10 +120,40 @@ public final class SyncControl {
                 Login login = credential == null
                         ? Login.NONE
                         : new Login(credential.grant(), List.of(credential.authorityKey()), credential.attestation());
-                loop.execute(() -> database.setLogin(login));
+                CountDownLatch latch = new CountDownLatch(1);
+                applied = latch;
+                loop.execute(() -> database.setLogin(login, latch::countDown));
                 lan.wakeUp();
             }
         }
+    }
+
+    /** Returns once statements see only what the present login may see, or the database is closed. An interrupt ends the wait too. */
+    public void awaitLoginApplied() {
+        publishCredential();
+        try {
+            boolean isApplied = false;
+            while (!isApplied && phase != Phase.CLOSED) {
+                isApplied = applied.await(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Forgets the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
+    public void logOut(ServerAddress server) {
+        logins().forget(server);
+        synchronized (this) {
+            if (phase != Phase.CLOSED) {
+                onLoop(() -> {}); // the logout has then queued for the write lock
+            }
+        }
+    }
+
+    /** Whether a server has a commit that its synced commit has passed; see {@link SyncStatus#isDelivered}. */
+    public boolean isDelivered(long commit) {
+        return database.sync().status().isDelivered(commit);
     }
 
     /**

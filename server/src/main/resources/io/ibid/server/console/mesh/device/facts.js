@@ -40,11 +40,12 @@ async function ask(node, signal) {
   const rows = async (statement) => (await runOn(node, statement, signal)).items.map(asObject);
   const info = new Map((await rows('SELECT key, value FROM system:system_info')).map(({ key, value }) => [asText(key), value]));
   const degradations = await rows(`SELECT * FROM system:sync_degradations LIMIT ${MOST_DEGRADATIONS}`);
-  // A device of the first release lacks these two collections.
+  // A device of an earlier release lacks some of these collections.
   const known = new Set((await rows("SELECT name FROM system:all_collections WHERE datasource = 'system'")).map(({ name }) => name));
   const findings = known.has('sync_diagnosis') ? await rows('SELECT * FROM system:sync_diagnosis') : [];
   const access = known.has('peer_access') ? await rows('SELECT * FROM system:peer_access WHERE is_local') : [];
-  return { info, degradations, findings, access: access[0], at: Date.now() };
+  const undelivered = known.has('undelivered') ? await rows(`SELECT * FROM system:undelivered LIMIT ${MOST_DEGRADATIONS}`) : [];
+  return { info, degradations, undelivered, findings, access: access[0], at: Date.now() };
 }
 
 function diskOfAnswer(info) {
@@ -87,6 +88,7 @@ function combine(node, mesh, observed, answered) {
     disk: answered ? diskOfAnswer(answered.info) : report && diskOfReport(report),
     errors: errors === undefined ? undefined : asList(errors).map(asObject),
     findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings.filter((row) => !isObservedToo(row)), node.peerKey)],
+    undelivered: answered?.undelivered ?? [],
     degradations: [
       ...withObserver(observed.degradations, mesh.self),
       ...withObserver(answered?.degradations.filter((row) => row.peerKey !== mesh.self), node.peerKey),

@@ -35,7 +35,22 @@ export function Findings({ mesh, node, facts: { findings, answeredAt } }) {
   `;
 }
 
-export function NotSyncing({ mesh, node, degradations }) {
+const REASONS = new Map([
+  ['waiting', 'On its way'],
+  ['otherUser', 'Left by another user'],
+  ['permissionDenied', 'No permission to write'],
+]);
+
+/** The columns for rows of system:undelivered. */
+const UNDELIVERED = [
+  { title: 'Collection', class: 'mono', cell: (row) => asText(row.collection) },
+  { title: 'Document', class: 'mono', cell: (row) => html`<${JsonValue} value=${row.document_id} />` },
+  { title: 'Undelivered', class: 'nowrap', cell: (row) => `${asText(row.kind)}, ${asText(row.state)}` },
+  { title: 'User', cell: (row) => asText(row.user_id ?? '') },
+  { title: 'Why', cell: (row) => REASONS.get(row.reason) ?? asText(row.reason) },
+];
+
+export function NotSyncing({ mesh, node, degradations, undelivered }) {
   const counts = COUNTERS.map(([group, reason, meaning]) => [node.sync?.[group]?.[reason], meaning]).filter(([count]) => count > 0);
   const route = (row) => html`<${DeviceLink} mesh=${mesh} peerKey=${row.senderPeerKey} /> → <${DeviceLink} mesh=${mesh} peerKey=${row.receiverPeerKey} />`;
   const columns = [
@@ -47,7 +62,8 @@ export function NotSyncing({ mesh, node, degradations }) {
   return html`
     <${Card} title="Not syncing" flush>
       ${degradations.length > 0 && html`<${Table} class="device-degradations" label="Documents that do not sync" columns=${columns} rows=${degradations} />`}
-      ${(counts.length > 0 || degradations.length === 0) &&
+      ${undelivered.length > 0 && html`<${Table} class="device-undelivered" label="Undelivered work" columns=${UNDELIVERED} rows=${undelivered} />`}
+      ${(counts.length > 0 || degradations.length + undelivered.length === 0) &&
       html`
         <div class="card-body">
           <${Properties} entries=${counts.map(([count, meaning]) => [meaning, `${plural(count, 'document')} in this session`])} />

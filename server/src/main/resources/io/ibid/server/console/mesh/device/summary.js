@@ -85,7 +85,7 @@ export function Summary({ mesh, node, facts }) {
     <${Figures} node=${node} links=${links} disk=${facts.disk} />
     <div class="device-grid">
       <${Findings} mesh=${mesh} node=${node} facts=${facts} />
-      <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} />
+      <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} undelivered=${facts.undelivered} />
     </div>
     <div class="device-grid">
       <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>

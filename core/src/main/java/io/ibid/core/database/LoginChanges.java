@@ -1,0 +1,189 @@
+package io.ibid.core.database;
+
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.LoginDecision;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.shared.Deliveries;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Applies this peer's logins and logouts to its store, one after another, by the steps of {@link LoginDecision}. While the store still shows
+ * the former user's work, no session is admitted, since it would send that work under the new user's rights. Loop only.
+ */
+final class LoginChanges {
+    private static final Logger log = Logs.of(LoginChanges.class);
+
+    private static final long RETRY_DELAY_MS = 2_000;
+
+    private final Database database;
+    private final Env env;
+    private final Deliveries deliveries;
+    private final boolean isServer;
+    private final boolean evictsForbidden;
+
+    /** The first one is being applied. A renewal adds none. */
+    private final ArrayDeque<Rights> queue = new ArrayDeque<>();
+
+    /** Who waits for the queue to be empty. */
+    private final List<Runnable> waiting = new ArrayList<>();
+
+    private @Nullable Rights newest;
+    private boolean hasWarned;
+
+    /** @param userId null for a logout */
+    private record Rights(@Nullable String userId, Permissions permissions) {}
+
+    LoginChanges(Database database, Env env, DatabaseConfig config) {
+        this.database = database;
+        this.env = env;
+        this.deliveries = database.sync().deliveries();
+        this.isServer = config.sync().isServer();
+        this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
+    }
+
+    /** @param done runs when the store agrees with the login, or when that has failed and will be retried */
+    void apply(Login login, Runnable done) {
+        // A regional server holds the work of its devices, under whatever name it logs in.
+        String userId = isServer ? "" : login.grant().userId();
+        Rights rights = new Rights(
+                login.equals(Login.NONE) ? null : userId, login.grant().permissions());
+        waiting.add(done);
+        if (!rights.equals(newest) && !login.grant().isServer()) {
+            newest = rights;
+            enqueue(rights);
+        } else if (queue.isEmpty() || hasWarned) {
+            releaseWaiting();
+        }
+    }
+
+    private void enqueue(Rights rights) {
+        queue.add(rights);
+        updateAdmission();
+        if (queue.size() == 1) {
+            startNext();
+        }
+    }
+
+    private void updateAdmission() {
+        try (Published now = database.published()) {
+            LoginTable.User present = LoginTable.present(now.image());
+            long users = queue.stream()
+                    .map(Rights::userId)
+                    .filter(id -> id != null && (present == null || !id.equals(present.id())))
+                    .distinct()
+                    .count();
+            // The first user takes over what the store holds.
+            deliveries.setChangingUser(users > (present == null ? 1 : 0));
+        }
+    }
+
+    private void startNext() {
+        Rights rights = queue.peek();
+        if (rights == null) {
+            releaseWaiting();
+        } else if (rights.userId() == null) {
+            submit(LoginDecision::logOut, decided -> finish());
+        } else {
+            deliveries.expectRemotePeer();
+            LoginDecision login = new LoginDecision(rights.userId(), rights.permissions(), deliveries);
+            boolean hasSynced = !database.sync().peers().all().isEmpty();
+            submit(head -> login.switchUser(head, hasSynced), decided -> {
+                database.sync().peers().dropGoneDocuments();
+                updateAdmission();
+                if (evictsForbidden) {
+                    sweep(rights, login, login.sweep());
+                } else {
+                    restore(login);
+                }
+            });
+        }
+    }
+
+    private void sweep(Rights rights, LoginDecision login, LoginDecision.Sweep sweep) {
+        submit(sweep::step, decided -> {
+            sweep.attachments().forEach(database.attachments()::discard);
+            if (!sweep.isAtEnd()) {
+                sweep(rights, login, sweep);
+                return;
+            }
+            if (sweep.evicted() > 0) {
+                log.info("Evicted {} documents that this device is no longer permitted to hold", sweep.evicted());
+            }
+            if (sweep.hasSkipped()) {
+                repeatOnceScopesAreKnown(rights);
+            }
+            restore(login);
+        });
+    }
+
+    private void repeatOnceScopesAreKnown(Rights rights) {
+        env.timers().after(RETRY_DELAY_MS, () -> {
+            if (rights.equals(newest) && deliveries.knowsScopes()) {
+                enqueue(rights);
+            } else if (rights.equals(newest)) {
+                repeatOnceScopesAreKnown(rights);
+            }
+        });
+    }
+
+    private void restore(LoginDecision login) {
+        submit(login::restoreNext, decided -> {
+            if (decided instanceof Decided.Committed) {
+                restore(login);
+            } else {
+                finish();
+            }
+        });
+    }
+
+    private void finish() {
+        queue.remove();
+        hasWarned = false;
+        updateAdmission();
+        startNext();
+    }
+
+    private void submit(Decision step, Consumer<Decided> next) {
+        database.writer().submit(step, decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                retry(cause);
+            } else {
+                next.accept(decided);
+            }
+        });
+    }
+
+    private void retry(Throwable cause) {
+        releaseWaiting();
+        if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
+            return;
+        }
+        if (!hasWarned) {
+            hasWarned = true;
+            log.warn(
+                    "Hiding the documents that this device's login may not see failed, and will be retried: {}",
+                    cause.getMessage());
+        }
+        env.timers().after(RETRY_DELAY_MS, this::startNext);
+    }
+
+    private void releaseWaiting() {
+        List<Runnable> released = List.copyOf(waiting);
+        waiting.clear();
+        released.forEach(Runnable::run);
+    }
+}

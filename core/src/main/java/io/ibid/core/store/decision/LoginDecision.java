@@ -1,0 +1,290 @@
+package io.ibid.core.store.decision;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.DocumentBounds;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.LoginTable.ReadRules;
+import io.ibid.core.store.image.LoginTable.User;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Suspension;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that bring a device's store in line with a login, in the order in which they run. Each compares the login with the
+ * {@link LoginTable} and records its result in the same change, so the next login finishes what a crash has interrupted. None discards
+ * undelivered work, whatever {@code evict_unsynced_documents_max} says. See docs/permissions.md.
+ *
+ * <p>The steps run under the write lock.
+ */
+public final class LoginDecision {
+    /** One step of a sweep reads at most so many entries for each document that it may evict. */
+    private static final int ENTRIES_PER_EVICTION = 50;
+
+    private final String userId;
+    private final Permissions permissions;
+    private final DeliveryStatus delivery;
+
+    public LoginDecision(String userId, Permissions permissions, DeliveryStatus delivery) {
+        this.userId = userId;
+        this.permissions = permissions;
+        this.delivery = delivery;
+    }
+
+    /** What is written from now on belongs to the next user who logs in. */
+    public static Change logOut(Head head) {
+        User user = LoginTable.present(head.image());
+        return user == null || user.loggedOutAt() != LoginTable.LOGGED_IN
+                ? Change.NOTHING
+                : head.localState(
+                        List.of(new User(user.number(), user.id(), user.permissions(), head.commitId()).put()));
+    }
+
+    private Transaction transaction(Head head) {
+        return head.transaction(new WriteSettings(
+                ReadSettings.SHOWN,
+                WriteSettings.STANDARD.softBytesMax(),
+                WriteSettings.STANDARD.hardBytesMax(),
+                HintFields.NONE,
+                new Retention(Long.MAX_VALUE, delivery)));
+    }
+
+    // ---- 1. the user
+
+    /**
+     * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one in the same commit.
+     *
+     * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that user's own
+     */
+    public Change switchUser(Head head, boolean hasSynced) {
+        Image image = head.image();
+        User former = LoginTable.present(image);
+        List<SidePut> puts = new ArrayList<>();
+        if (former == null || former.id().equals(userId)) {
+            User user = user(LoginTable.presentNumber(image));
+            if (!user.equals(former)) {
+                puts.add(user.put());
+            }
+            ReadRules rules = LoginTable.readRules(image);
+            if (rules == null || !rules.rules().equals(readRules())) {
+                puts.add(rulesSince(rules == null && !hasSynced ? 0 : head.commitId()));
+            }
+            return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
+        }
+        Transaction transaction = transaction(head);
+        long leftAt = Math.min(former.loggedOutAt(), head.commitId());
+        hideWork(head, transaction, leftAt);
+        int number = chooseNumber(image, former, puts);
+        puts.add(user(number).put());
+        puts.add(LoginTable.presentNumber(number));
+        puts.add(LoginTable.presentSince(leftAt));
+        // Under equal rules too, the former user's documents that nobody may read must go.
+        puts.add(rulesSince(head.commitId()));
+        puts.forEach(transaction::put);
+        // Always a commit, so that the next user's statements never return the commit id of the former one.
+        return transaction.sealAsCommit();
+    }
+
+    private SidePut rulesSince(long commit) {
+        return new ReadRules(readRules(), commit, permissions.readsEverything()).put();
+    }
+
+    private User user(int number) {
+        return new User(number, userId, permissions.toValue(), LoginTable.LOGGED_IN);
+    }
+
+    /** @param leftAt the former user's last commit */
+    private void hideWork(Head head, Transaction transaction, long leftAt) {
+        RetainedDocuments retained = head.newest().retained();
+        retained.forEachCopy(retained.presentUser(), copy -> {
+            transaction.suspendCopy(copy, retained.suspension(retained.presentUser(), copy.key()));
+            return true;
+        });
+        OwnChanges own = new OwnChanges(head.newest(), delivery);
+        own.forEachUndelivered(record -> {
+            if (own.hasUndeliveredUpTo(record, leftAt)) {
+                transaction.hide(record.key());
+            }
+            return true;
+        });
+    }
+
+    /** The number of a returning user, or else a free one. Removes the other users who have no copy left. */
+    private int chooseNumber(Image image, User former, List<SidePut> puts) {
+        RetainedDocuments retained = new RetainedDocuments(image);
+        SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
+        int number = -1;
+        for (User user : LoginTable.users(image)) {
+            if (user.id().equals(userId)) {
+                number = user.number();
+            } else if (user.number() == former.number() || retained.hasCopies(user.number())) {
+                taken.add(user.number());
+            } else {
+                puts.add(user.removal());
+            }
+        }
+        if (number < 0) {
+            do {
+                number++;
+            } while (taken.contains(number) || retained.hasCopies(number));
+        }
+        return number;
+    }
+
+    // ---- 2. forbidden documents
+
+    private Value readRules() {
+        return permissions.readsEverything()
+                ? Value.TRUE
+                : permissions.toValue().get("read");
+    }
+
+    /** Evicts the documents that the login may not read, some at each step. Read its results after a step is decided. */
+    public final class Sweep {
+
+        private final SortedSet<AttachmentId> attachments = new TreeSet<>();
+        private @Nullable ChangeEntry position;
+        private long evicted;
+        private boolean isAtEnd;
+        private boolean hasSkipped;
+
+        private Sweep() {}
+
+        /** Whether the last step has ended the scan. */
+        public boolean isAtEnd() {
+            return isAtEnd;
+        }
+
+        /** Whether documents have stayed because the sync scopes are not known yet, so that another sweep is needed. */
+        public boolean hasSkipped() {
+            return hasSkipped;
+        }
+
+        /** How many documents the steps have evicted. */
+        public long evicted() {
+            return evicted;
+        }
+
+        /** The attachments of the documents that the last step has evicted. */
+        public SortedSet<AttachmentId> attachments() {
+            return attachments;
+        }
+
+        public Change step(Head head) {
+            attachments.clear();
+            ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
+            Transaction transaction = transaction(head);
+            isAtEnd = rules.isSwept() || evictNext(head, transaction, rules.since());
+            if (isAtEnd && !hasSkipped && !rules.isSwept()) {
+                transaction.put(new ReadRules(rules.rules(), rules.since(), true).put());
+            }
+            Change change = transaction.seal();
+            return change.makesCommit() || change.sidePuts().isEmpty() ? change : head.localState(change.sidePuts());
+        }
+
+        /** Returns whether the scan has reached its end. */
+        private boolean evictNext(Head head, Transaction transaction, long since) {
+            StoreThreshold batch = StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS;
+            OwnChanges own = new OwnChanges(head.newest(), delivery);
+            long evictedBefore = evicted;
+            ChangeEntry from = position;
+            try (ChangeScan scan =
+                    head.newest().changes(null, from == null ? 0 : from.commit(), from == null ? null : from.key())) {
+                for (long read = 0; read < ENTRIES_PER_EVICTION * batch.value(); read++) {
+                    ChangeEntry entry = scan.next();
+                    if (entry == null) {
+                        return true;
+                    }
+                    position = entry;
+                    Record record = entry.evicted() || mayStay(entry, since) ? null : head.record(entry.key());
+                    if (record != null && mustGo(entry, record, own)) {
+                        transaction.hide(entry.key());
+                        attachments.addAll(References.of(record));
+                        if (batch.isReachedBy(++evicted - evictedBefore)) {
+                            break;
+                        }
+                    }
+                }
+            }
+            return false;
+        }
+
+        /** What the user has written under the present rules reveals nothing, and a local collection has no other home. */
+        private boolean mayStay(ChangeEntry entry, long since) {
+            DocumentKey key = entry.key();
+            return !DocumentKey.isOfUsers(key.collection())
+                    || permissions.mayRead(key.collection(), key.id())
+                    || (entry.origin() == null && (entry.commit() > since || delivery.isLocal(key.collection())));
+        }
+
+        private boolean mustGo(ChangeEntry entry, Record record, OwnChanges own) {
+            if (record.isTombstone()) {
+                return own.isUndelivered(record) || delivery.refusal(record) != null;
+            }
+            if (entry.origin() == null && !delivery.knowsScopes() && !own.isUndelivered(record)) {
+                hasSkipped = true; // a server may have acknowledged the commit without getting the document
+                return false;
+            }
+            return true;
+        }
+    }
+
+    public Sweep sweep() {
+        return new Sweep();
+    }
+
+    // ---- 3. the user's own hidden documents
+
+    /**
+     * Shows some of the documents again that a login has hidden from this user. Their copies stay until they are delivered.
+     *
+     * @return {@link Change#NOTHING} if none is left
+     */
+    public Change restoreNext(Head head) {
+        Image image = head.image();
+        RetainedDocuments retained = new RetainedDocuments(image);
+        int user = retained.presentUser();
+        List<Change.DocumentChange> writes = new ArrayList<>();
+        List<SidePut> puts = new ArrayList<>();
+        retained.forEachSuspension(suspended -> {
+            DocumentKey key = suspended.key();
+            Suspension was = suspended.suspension();
+            Record copy = suspended.user() == user && was.wasVisible() && maySee(key) ? retained.get(key) : null;
+            if (copy != null) {
+                Pending stored = Pending.load(image, key);
+                Delta delta = copy.document().extract(Known.NOTHING);
+                if (stored.base == null || DocumentBounds.fits(stored.base.document(), delta)) {
+                    writes.add(new Change.Write(key, () -> delta, null, stored.stub(), null));
+                }
+                puts.add(new Suspension(was.after(), was.upTo(), false).put(image, user, key));
+            }
+            return copy == null || !StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(puts.size());
+        });
+        return puts.isEmpty()
+                ? Change.NOTHING
+                : new Change.Local(
+                        head.tick(), writes, puts, head.effects(image.identity().epoch()));
+    }
+
+    private boolean maySee(DocumentKey key) {
+        return permissions.mayRead(key.collection(), key.id()) || delivery.isLocal(key.collection());
+    }
+}

@@ -1,0 +1,119 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a device's local state says about its logins: who uses it now, and which former users have left retained copies. A user has a small
+ * number, under which those copies are stored. The first user has 0, like a store that knows no login. Stateless.
+ */
+public final class LoginTable {
+    /** In place of a commit: the present user has not logged out. */
+    public static final long LOGGED_IN = Long.MAX_VALUE;
+
+    private static final String LOGIN = "login";
+    private static final String USERS = "users";
+    private static final String PRESENT = "user";
+    private static final String TURN = "user since";
+
+    private static final String READ_RULES = "read rules";
+
+    private LoginTable() {}
+
+    /**
+     * A user who has logged in on this device.
+     *
+     * @param permissions those of the user's last login
+     * @param loggedOutAt the newest commit at the user's logout, or {@link #LOGGED_IN}
+     */
+    public record User(int number, String id, Value.Struct permissions, long loggedOutAt) {
+        public SidePut put() {
+            Value fields = Value.Struct.builder()
+                    .put("id", Value.of(id))
+                    .put("permissions", permissions)
+                    .put("loggedOutAt", Value.of(loggedOutAt))
+                    .build();
+            return LocalStateTable.put(USERS, Integer.toString(number), fields);
+        }
+
+        public SidePut removal() {
+            return LocalStateTable.put(USERS, Integer.toString(number), null);
+        }
+    }
+
+    /**
+     * The read rules that are in force.
+     *
+     * @param since the commit at which they took effect
+     * @param isSwept whether the documents that they forbid have been evicted
+     */
+    public record ReadRules(Value rules, long since, boolean isSwept) {
+        public SidePut put() {
+            Value fields = Value.Struct.builder()
+                    .put("rules", rules)
+                    .put("since", Value.of(since))
+                    .put("swept", Value.of(isSwept))
+                    .build();
+            return LocalStateTable.put(LOGIN, READ_RULES, fields);
+        }
+    }
+
+    // ---- users
+
+    public static int presentNumber(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, PRESENT) instanceof Value.Int(long number)
+                ? Math.toIntExact(number)
+                : 0;
+    }
+
+    public static SidePut presentNumber(int number) {
+        return LocalStateTable.put(LOGIN, PRESENT, Value.of(number));
+    }
+
+    /** The last commit of the users before the present one; 0 if there were none. */
+    public static long presentSince(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, TURN) instanceof Value.Int(long commit) ? commit : 0;
+    }
+
+    public static SidePut presentSince(long commit) {
+        return LocalStateTable.put(LOGIN, TURN, Value.of(commit));
+    }
+
+    /** The user who has logged in last; null before the first login. */
+    public static @Nullable User present(Image image) {
+        String name = Integer.toString(presentNumber(image));
+        return user(name, LocalStateTable.get(image.snapshot(), USERS, name));
+    }
+
+    /** The present user, and the former ones who had retained copies at the last change of user. */
+    public static List<User> users(Image image) {
+        List<User> users = new ArrayList<>();
+        LocalStateTable.list(image.snapshot(), USERS).forEach((name, stored) -> {
+            User user = user(name, stored);
+            if (user != null) {
+                users.add(user);
+            }
+        });
+        return users;
+    }
+
+    private static @Nullable User user(String name, @Nullable Value stored) {
+        return stored instanceof Value.Struct fields
+                        && fields.get("id") instanceof Value.Text(String id)
+                        && fields.get("permissions") instanceof Value.Struct permissions
+                        && fields.get("loggedOutAt") instanceof Value.Int(long loggedOutAt)
+                ? new User(Integer.parseInt(name), id, permissions, loggedOutAt)
+                : null;
+    }
+
+    // ---- read rules
+
+    public static @Nullable ReadRules readRules(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, READ_RULES) instanceof Value.Struct fields
+                        && fields.get("since") instanceof Value.Int(long since)
+                ? new ReadRules(fields.get("rules"), since, fields.get("swept").equals(Value.TRUE))
+                : null;
+    }
+}

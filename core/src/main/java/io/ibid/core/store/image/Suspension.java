@@ -1,0 +1,38 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+
+/**
+ * Marks a retained copy that acknowledgements may pass without delivering it: it was refused, or a login has hidden it. Such a copy holds
+ * back its own commits, and is not merged with a version that a remote peer sends. The mark goes with the copy.
+ *
+ * @param after the copy's changes have later commits than this one
+ * @param upTo and none later than this one
+ * @param wasVisible whether only a login has hidden the document, so that a later login shows it again
+ */
+public record Suspension(long after, long upTo, boolean wasVisible) {
+    public SidePut put(Image image, int user, DocumentKey key) {
+        return new SidePut(
+                RetainedKeys.suspension(user, image.collection(key.collection()), key.id()),
+                new ByteWriter(24)
+                        .varint(after)
+                        .varint(upTo)
+                        .u8(wasVisible ? 1 : 0)
+                        .toByteArray());
+    }
+
+    public static SidePut removal(Image image, int user, DocumentKey key) {
+        return new SidePut(RetainedKeys.suspension(user, image.collection(key.collection()), key.id()), null);
+    }
+
+    public static Suspension read(byte[] stored) {
+        ByteReader in = new ByteReader(stored);
+        in.varint(); // the commit of the side put
+        Suspension suspension = new Suspension(in.varint(), in.varint(), in.varint(1) == 1);
+        in.expectEnd();
+        return suspension;
+    }
+}

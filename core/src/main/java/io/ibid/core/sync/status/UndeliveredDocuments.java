@@ -1,0 +1,106 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.UndeliveredSource;
+import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.RetainedDocuments.Suspended;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.shared.Deliveries;
+import io.ibid.core.threshold.StoreThreshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The undelivered changes and deletions: those in stored documents, and those in the retained copies of all users. Any thread. */
+final class UndeliveredDocuments implements UndeliveredSource {
+    private final Deliveries deliveries;
+
+    UndeliveredDocuments(Deliveries deliveries) {
+        this.deliveries = deliveries;
+    }
+
+    @Override
+    public List<Undelivered> list(Published now) {
+        Listing listing = new Listing(now);
+        OwnChanges own = new OwnChanges(now, deliveries);
+        own.forEachUndelivered(record -> listing.add(listing.present, record, false));
+        RetainedDocuments retained = now.retained();
+        for (int user : retained.users()) {
+            retained.forEachCopy(user, copy -> {
+                Record shown = user == listing.present ? now.record(copy.key()) : null;
+                return (shown != null && own.isUndelivered(shown)) || listing.add(user, copy, true);
+            });
+        }
+        return listing.rows();
+    }
+
+    /** Keeps the work that only waits from displacing the work that needs attention. */
+    private final class Listing {
+        private final int present;
+        private final SortedMap<Integer, String> userIds = new TreeMap<>();
+        private final List<Undelivered> stuck = new ArrayList<>();
+        private final List<Undelivered> waiting = new ArrayList<>();
+
+        Listing(Published now) {
+            present = LoginTable.presentNumber(now.image());
+            LoginTable.users(now.image()).forEach(user -> userIds.put(user.number(), user.id()));
+        }
+
+        /** Returns whether there is room for more. */
+        boolean add(int user, Record record, boolean isCopy) {
+            String reason = user == present ? deliveries.refusal(record) : Undelivered.OTHER_USER;
+            List<Undelivered> rows = reason == null ? waiting : stuck;
+            if (!StoreThreshold.UNDELIVERED_ROWS.isReachedBy(rows.size())) {
+                rows.add(new Undelivered(
+                        record.isTombstone() ? Undelivered.Kind.DELETION : Undelivered.Kind.CHANGE,
+                        record.key(),
+                        null,
+                        isCopy,
+                        Objects.requireNonNullElse(reason, Undelivered.WAITING),
+                        userIds.get(user),
+                        record.sizeBytes()));
+            }
+            return !StoreThreshold.UNDELIVERED_ROWS.isReachedBy(stuck.size());
+        }
+
+        List<Undelivered> rows() {
+            List<Undelivered> rows = new ArrayList<>(stuck);
+            rows.addAll(waiting);
+            return rows;
+        }
+    }
+
+    /** An acknowledgement may have passed a suspended copy, so the present user's ones hold the number back themselves. */
+    @Override
+    public long syncedUpTo(Published now, boolean isServer) {
+        long[] least = {Long.MAX_VALUE};
+        RetainedDocuments retained = now.retained();
+        forEachToward(retained, isServer, copy -> {
+            if (copy.user() == retained.presentUser()) {
+                least[0] = Math.min(least[0], copy.suspension().after());
+            }
+            return true;
+        });
+        return least[0];
+    }
+
+    @Override
+    public boolean holdsBack(Published now, long commit) {
+        return !forEachToward(
+                now.retained(),
+                true,
+                copy -> commit <= copy.suspension().after()
+                        || commit > copy.suspension().upTo());
+    }
+
+    private boolean forEachToward(RetainedDocuments retained, boolean isServer, Predicate<Suspended> visitor) {
+        return retained.forEachSuspension(
+                copy -> !deliveries.endsAt(isServer, copy.key().collection()) || visitor.test(copy));
+    }
+}

@@ -1,0 +1,49 @@
+package io.ibid.peer.runtime.diagnosis;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.read.Published;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Names the undelivered work that no statement shows and that needs more than a connection: it was refused, or is another user's. */
+final class UndeliveredCheck {
+    private UndeliveredCheck() {}
+
+    static List<Finding> findings(Database database, Published snapshot) {
+        // Nothing is hidden then, and listing the visible work may take a scan of all documents.
+        if (snapshot.retained().count() == 0 && LoginTable.presentSince(snapshot.image()) == 0) {
+            return List.of();
+        }
+        SortedMap<String, List<Undelivered>> byCollection = new TreeMap<>();
+        for (Undelivered work : database.sync().status().undelivered().list(snapshot)) {
+            if (work.isHidden() && !work.reason().equals(Undelivered.WAITING)) {
+                byCollection
+                        .computeIfAbsent(work.document().collection(), first -> new ArrayList<>())
+                        .add(work);
+            }
+        }
+        return byCollection.values().stream().map(UndeliveredCheck::finding).toList();
+    }
+
+    private static Finding finding(List<Undelivered> stuck) {
+        Undelivered first = stuck.getFirst();
+        String collection = first.document().collection();
+        long others = stuck.stream().map(Undelivered::document).distinct().count() - 1;
+        String why = first.reason().equals(Undelivered.OTHER_USER)
+                ? "was left by "
+                        + (first.userId() == null ? "another user" : "the user " + Sentences.quoted(first.userId()))
+                : "was refused (" + first.reason() + ")";
+        return new Finding(
+                        Cause.UNDELIVERED_WORK,
+                        "Hidden work on document " + first.document().id() + " of " + Sentences.quoted(collection) + " "
+                                + why + ", and is not delivered yet."
+                                + (others == 0
+                                        ? ""
+                                        : " Other documents of the collection with such work: " + others + "."))
+                .withCollection(collection);
+    }
+}

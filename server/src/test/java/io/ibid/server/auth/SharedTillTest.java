@@ -1,0 +1,174 @@
+package io.ibid.server.auth;
+
+import static io.ibid.server.auth.ShopFixture.await;
+import static io.ibid.server.auth.ShopFixture.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.Ditto;
+import io.ibid.DittoQueryResult;
+import io.ibid.server.RealServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A till's undelivered work, through the public SDK and with a real server. Its users may read the menu, and write one shop's orders. */
+@Tag("slow")
+@Timeout(60)
+final class SharedTillTest {
+    @TempDir
+    Path folder;
+
+    private FakeProvider provider;
+    private RealServer server;
+    private Ditto till;
+
+    @BeforeEach
+    void start() throws IOException {
+        provider = new FakeProvider();
+        server = ShopFixture.server(folder, provider);
+        rows(server, "INSERT INTO menu DOCUMENTS ({'_id': 'pie', 'price': 4}), ({'_id': 'tea', 'price': 2})");
+        open();
+        logIn("ann", "north");
+        till.sync.start();
+        await(() -> rows(till, "SELECT * FROM menu").size() == 2);
+    }
+
+    @AfterEach
+    void stop() {
+        till.close();
+        server.close();
+        provider.close();
+    }
+
+    private void open() {
+        till = ShopFixture.till(folder, ShopFixture.url(server));
+        till.sync.registerSubscription("SELECT * FROM menu");
+    }
+
+    private void logIn(String user, String shop) {
+        String orders = "'orders':['_id.shop == `" + shop + "`']";
+        provider.replies(
+                200,
+                "{'authenticated':true,'userID':'" + user + "','expirationSeconds':3600,'permissions':{"
+                        + "'read':{'everything':false,'queriesByCollection':{'menu':['true']," + orders + "}},"
+                        + "'write':{'everything':false,'queriesByCollection':{" + orders + "}}}}");
+        ShopFixture.logIn(till);
+    }
+
+    private CompletableFuture<Void> write(String statement) {
+        try (DittoQueryResult result = till.store.execute(statement)) {
+            return till.getSync().whenSyncedToServer(result.getCommitId()).toCompletableFuture();
+        }
+    }
+
+    private static String insertOrder(String shop) {
+        return "INSERT INTO orders DOCUMENTS ({'_id': {'shop': '" + shop + "'}})";
+    }
+
+    private CompletableFuture<Void> order(String shop) {
+        return write(insertOrder(shop));
+    }
+
+    private List<String> undelivered() {
+        return rows(
+                        till,
+                        "SELECT kind || ',' || state || ',' || reason || ',' || user_id AS work FROM system:undelivered")
+                .stream()
+                .map(row -> row.replaceAll("\"\\w+\":|[\"{}]", ""))
+                .toList();
+    }
+
+    private void awaitUndelivered(String... expected) {
+        await(() -> undelivered().equals(List.of(expected)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_order_waits_hidden_for_its_author_and_holds_back_no_write_of_the_next_user(boolean cleansUp) {
+        till.sync.stop();
+        CompletableFuture<Void> ofAnn = order("north");
+        till.getAuth().logout(cleansUp ? ditto -> rows(ditto, "EVICT FROM orders WHERE true") : null);
+
+        logIn("ben", "south");
+        assertThat(rows(till, "SELECT * FROM orders")).isEmpty();
+        till.sync.start();
+        order("south").join();
+
+        assertThat(ofAnn).isNotDone();
+        assertThat(undelivered()).containsExactly("change,hidden,otherUser,ann");
+        assertThat(rows(till, "SELECT documents FROM system:unsynced_evictions"))
+                .containsExactly("{\"documents\":1}");
+        assertThat(rows(till, "SELECT message FROM system:sync_diagnosis WHERE cause = 'undelivered_work'"))
+                .singleElement()
+                .asString()
+                .contains("ann", "orders");
+
+        logIn("ann", "north");
+        ofAnn.join();
+
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
+        assertThat(rows(till, "SELECT _id.shop AS shop FROM orders"))
+                .isEqualTo(cleansUp ? List.of() : List.of("{\"shop\":\"north\"}"));
+    }
+
+    @Test
+    void an_eviction_by_id_gives_up_refused_changes_and_one_by_a_condition_keeps_them() {
+        rows(till, "DELETE FROM menu WHERE _id = 'pie'");
+        rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
+        CompletableFuture<Void> later = order("north");
+        awaitUndelivered("deletion,visible,permissionDenied,ann", "change,visible,permissionDenied,ann");
+
+        rows(till, "EVICT FROM menu WHERE price = 1");
+        rows(till, "EVICT FROM menu WHERE _id = 'pie'");
+        await(() -> rows(till, "SELECT price FROM menu").equals(List.of("{\"price\":4}", "{\"price\":2}")));
+        assertThat(undelivered()).containsExactly("change,hidden,permissionDenied,ann");
+        assertThat(later).isNotDone();
+
+        rows(till, "EVICT FROM menu WHERE _id IN ('soup', 'tea')");
+        later.join();
+
+        assertThat(undelivered()).isEmpty();
+        assertThat(rows(till, "SELECT * FROM system:sync_degradations")).isEmpty();
+    }
+
+    @Test
+    void an_eviction_by_id_keeps_an_unsynced_order_and_deleting_its_row_gives_it_up() {
+        till.sync.stop();
+        rows(till, insertOrder("north"));
+        rows(till, "EVICT FROM orders WHERE _id = {'shop': 'north'}");
+        assertThat(undelivered()).containsExactly("change,hidden,waiting,ann");
+
+        CompletableFuture<Void> givenUp = write("DELETE FROM system:undelivered WHERE document_id.shop = 'north'");
+        till.sync.start();
+        givenUp.join();
+
+        assertThat(undelivered()).isEmpty();
+        assertThat(rows(server, "SELECT * FROM orders")).isEmpty();
+    }
+
+    @Test
+    void a_narrower_login_hides_and_keeps_an_order_although_evict_may_retain_nothing() {
+        till.sync.stop();
+        rows(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 0");
+        rows(till, insertOrder("north"));
+
+        logIn("ann", "south");
+        assertThat(rows(till, "SELECT * FROM orders")).isEmpty();
+        till.close();
+        open();
+        logIn("ann", "north");
+        till.sync.start();
+
+        awaitUndelivered();
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(1);
+    }
+}

@@ -1,0 +1,487 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
+import static io.ibid.simulation.AttachmentLab.PHOTOS;
+import static io.ibid.simulation.Shops.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.Database;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.check.Check;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.ClusterOracle;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a till has written stays until it is delivered or given up, through refusals, narrower logins and changes of user. */
+class UndeliveredWorkTest {
+    private static final Permissions READ_ONLY = SimulatedAuthority.permit(PHOTOS, "true", "false");
+
+    private final Shops shops = new Shops();
+    private final Lab lab = shops.lab;
+    private final SimulatedPeer server = shops.server;
+    private SimulatedPeer till;
+
+    /** Ann's till has synced the document a/1, and is offline. */
+    private void annIsOffline(Permissions permissions) {
+        shops.put(server, "a/1", "original");
+        till = lab.peer(false);
+        till.logIn(grant("ann", permissions));
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(2_000);
+        database().sync().stop();
+    }
+
+    private Grant grant(String user, Permissions permissions) {
+        return new Grant(user, permissions, Value.Struct.EMPTY, false, shops.wallMs(), Grant.NEVER);
+    }
+
+    private Database database() {
+        return Lab.process(till).database();
+    }
+
+    private void logInOffline(String user, Permissions permissions) {
+        database().sync().stop();
+        till.logIn(grant(user, permissions));
+        lab.run(200);
+    }
+
+    private void sync() {
+        database().sync().start();
+        lab.run(3_000);
+    }
+
+    private void logIn(String user, Permissions permissions) {
+        logInOffline(user, permissions);
+        sync();
+    }
+
+    private long put(String id, String text) {
+        shops.put(till, id, text);
+        return Lab.head(till);
+    }
+
+    /** As the SDK's wait decides it. */
+    private boolean isSynced(long commit) {
+        return ClusterOracle.acknowledged(Lab.process(till), server) >= commit
+                && database().sync().status().isDelivered(commit);
+    }
+
+    private List<String> undelivered() {
+        return database().sync().status().undeliveredWork().stream()
+                .map(work -> String.join(
+                        " ",
+                        ((Value.Text) work.document().id().value()).value(),
+                        work.kind().name().toLowerCase(Locale.ROOT),
+                        work.isHidden() ? "hidden" : "visible",
+                        work.reason(),
+                        work.userId()))
+                .toList();
+    }
+
+    private static DocumentId id(String id) {
+        return DocumentId.of(Value.of(id));
+    }
+
+    private void assertAllSynced() {
+        assertThat(undelivered()).isEmpty();
+        assertThat(Shops.notSynced(till)).isEmpty();
+        assertThat(isSynced(Lab.head(till))).isTrue();
+    }
+
+    @AfterEach
+    void theStoreIsSound() {
+        try (Published state = database().published()) {
+            assertThat(Check.run(state.image().snapshot())).isEmpty();
+        }
+    }
+
+    // ---- refusals
+
+    @Test
+    void an_eviction_keeps_a_refused_change_hidden_until_a_login_permits_it() {
+        annIsOffline(READ_ONLY);
+        long commit = put("a/1", "changed");
+        sync();
+        assertThat(undelivered()).containsExactly("a/1 change visible permissionDenied ann");
+
+        lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
+        lab.run(3_000);
+        till.die(true);
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(3_000);
+
+        assertThat(text(till, "a/1")).isEqualTo("original");
+        assertThat(undelivered()).containsExactly("a/1 change hidden permissionDenied ann");
+        assertThat(isSynced(commit)).isFalse();
+
+        logIn("ann", Permissions.ALL);
+
+        assertThat(List.of(text(server, "a/1"), text(till, "a/1"))).containsOnly("changed");
+        assertAllSynced();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"update", "delete", "evicted update"})
+    void giving_up_a_refused_change_brings_the_servers_copy_back(String change) {
+        annIsOffline(READ_ONLY);
+        if (change.equals("delete")) {
+            lab.write(till, t -> Lab.delete(t, PHOTOS, "a/1"));
+        } else {
+            put("a/1", "changed");
+        }
+        lab.begin(till, t -> t.giveUpRefused(PHOTOS, id("a/1"))); // it is not refused yet
+        lab.run(100);
+        assertThat(undelivered()).hasSize(1);
+        sync();
+        if (change.equals("evicted update")) {
+            lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
+            lab.run(3_000);
+        }
+
+        lab.write(till, t -> assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isTrue());
+        lab.run(3_000);
+
+        assertThat(text(till, "a/1")).isEqualTo("original");
+        assertAllSynced();
+        logIn("ann", Permissions.ALL);
+        assertThat(text(server, "a/1")).isEqualTo("original");
+    }
+
+    @Test
+    void a_statement_that_fails_gives_nothing_up() {
+        annIsOffline(Permissions.ALL);
+        put("a/2", "kept");
+        lab.write(till, t -> Lab.evict(t, PHOTOS, "a/2"));
+
+        lab.write(till, t -> {
+            t.savepoint();
+            t.giveUp(PHOTOS, id("a/2"), null);
+            t.rollbackToSavepoint();
+            Lab.insert(t, PHOTOS, "a/3");
+        });
+        sync();
+
+        assertThat(text(server, "a/2")).isEqualTo("kept");
+    }
+
+    @Test
+    void a_document_that_is_given_up_and_written_again_in_one_transaction_has_only_the_new_change() {
+        annIsOffline(Permissions.ALL);
+        put("a/2", "given up");
+        lab.write(till, t -> Lab.evict(t, PHOTOS, "a/2"));
+
+        lab.write(till, t -> {
+            t.giveUp(PHOTOS, id("a/2"), null);
+            Lab.insert(t, PHOTOS, "a/2", "note", "new");
+            Lab.evict(t, PHOTOS, "a/2");
+        });
+        sync();
+
+        assertThat(List.of(text(server, "a/2"), Lab.field(server, PHOTOS, "a/2", "note")))
+                .containsExactly("nothing", "new");
+        assertAllSynced();
+    }
+
+    @Test
+    void more_refused_copies_than_a_report_names_do_not_hold_up_the_others() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.SET_ASIDE_BYTES, 200).install()) {
+            annIsOffline(Shops.of("a"));
+            lab.write(
+                    till,
+                    t -> IntStream.range(0, 20).forEach(i -> {
+                        for (String shop : List.of("a/new", "b/new")) {
+                            Lab.insert(t, PHOTOS, shop + i);
+                            Lab.evict(t, PHOTOS, shop + i);
+                        }
+                    }));
+            sync();
+            assertThat(undelivered()).hasSize(20).allMatch(row -> row.startsWith("b/new"));
+
+            logIn("ben", Shops.of("a"));
+            long commit = put("a/ben", "of ben");
+            lab.run(3_000);
+
+            assertThat(isSynced(commit)).isTrue();
+        }
+    }
+
+    // ---- narrower logins
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_narrower_login_hides_a_change_at_once_and_a_wider_one_shows_and_delivers_it(boolean deletes) {
+        annIsOffline(Shops.of("a"));
+        if (deletes) {
+            lab.write(till, t -> Lab.delete(t, PHOTOS, "a/1"));
+        } else {
+            put("a/1", "changed");
+        }
+        long commit = Lab.head(till);
+
+        logInOffline("ann", Shops.of("b"));
+        assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
+        sync();
+        assertThat(undelivered())
+                .containsExactly("a/1 " + (deletes ? "deletion" : "change") + " hidden permissionDenied ann");
+        assertThat(isSynced(commit)).isFalse();
+        assertThat(text(server, "a/1")).isEqualTo("original");
+
+        logInOffline("ann", Shops.of("a"));
+        assertThat(Lab.knows(till, PHOTOS, "a/1")).isTrue();
+        assertThat(isSynced(commit)).isFalse();
+        sync();
+
+        assertThat(text(server, "a/1")).isEqualTo(deletes ? "nothing" : "changed");
+        assertAllSynced();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_change_that_a_neighbour_has_carried_to_the_server_holds_nothing_back(boolean arrivesFirst) {
+        annIsOffline(Permissions.ALL);
+        put("a/1", "changed");
+        database().sync().disconnect(server.address());
+        SimulatedPeer neighbour = shops.device(Shops.of("a"), till);
+        sync();
+        lab.write(neighbour, t -> Lab.set(t, PHOTOS, "a/1", "note", "later"));
+        lab.run(1_000);
+        Lab.process(neighbour).database().sync().disconnect(till.address());
+        lab.write(neighbour, t -> Lab.set(t, PHOTOS, "a/1", "note", "a secret"));
+        if (arrivesFirst) {
+            Lab.process(neighbour).database().sync().connect(server.address());
+            lab.run(2_000);
+        }
+
+        database().sync().connect(server.address());
+        logIn("ann", Shops.of("b"));
+        if (!arrivesFirst) {
+            assertThat(undelivered()).containsExactly("a/1 change hidden permissionDenied ann");
+            Lab.process(neighbour).database().sync().connect(server.address());
+            lab.run(10_000);
+        }
+
+        assertAllSynced();
+        assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
+        assertThat(shops.wasSent(till, "a secret")).isFalse();
+    }
+
+    @Test
+    void the_server_does_not_tell_whether_it_has_the_changes_of_another_device() {
+        annIsOffline(Shops.of("a"));
+        database().sync().disconnect(server.address());
+        SimulatedPeer relay = lab.peer(false);
+        lab.start(relay, List.of(till), ALL_PHOTOS);
+        sync();
+        assertThat(text(relay, "a/1")).isEqualTo("original");
+        SimulatedPeer guarded = lab.peer(true);
+        lab.start(guarded, List.of(relay));
+        lab.run(2_000);
+        guarded.die(false);
+        guarded.guard(Shops.of("b"));
+        lab.start(guarded, List.of());
+
+        SimulatedPeer stranger = lab.peer(false);
+        lab.start(stranger, List.of(relay), ALL_PHOTOS);
+        lab.run(2_000);
+        Lab.process(stranger).database().sync().connect(guarded.address());
+        lab.run(2_000);
+
+        assertThat(text(guarded, "a/1")).isEqualTo("original");
+        assertThat(Shops.notSynced(stranger)).containsExactly("a/1 permissionDenied");
+    }
+
+    @Test
+    void a_merge_of_other_devices_changes_is_not_the_tills_work() {
+        annIsOffline(Permissions.ALL);
+        database().sync().disconnect(server.address());
+        for (String field : List.of("x", "y")) {
+            SimulatedPeer neighbour = shops.device(Shops.of("a"));
+            lab.write(neighbour, t -> Lab.insert(t, PHOTOS, "a/1", field, 1));
+            Lab.process(neighbour).database().sync().connect(till.address());
+        }
+        sync();
+        assertThat(Lab.field(till, PHOTOS, "a/1", "y")).isEqualTo("1");
+
+        database().sync().connect(server.address());
+        logIn("ann", Shops.of("b"));
+
+        assertAllSynced();
+    }
+
+    @Test
+    void a_login_before_the_sync_scopes_are_set_again_spares_a_local_collection() {
+        annIsOffline(Permissions.ALL);
+        database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
+        lab.write(till, t -> Lab.insert(t, "drafts", "1"));
+        sync();
+        lab.run(60_000);
+        till.die(false);
+        lab.start(till, List.of(), ALL_PHOTOS);
+
+        logInOffline("ben", Shops.of("b"));
+
+        assertThat(Lab.knows(till, "drafts", "1")).isTrue();
+    }
+
+    // ---- changes of user
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void what_a_user_leaves_is_hidden_holds_nothing_back_and_arrives_at_her_next_login(boolean evicts) {
+        annIsOffline(Shops.of("a"));
+        long ofAnn = put("a/2", "of ann");
+        if (evicts) {
+            lab.write(till, t -> Lab.evict(t, PHOTOS, "a/2"));
+        }
+
+        logInOffline("ben", SimulatedAuthority.permit(PHOTOS, "true", Shops.rule("b")));
+        assertThat(Lab.knows(till, PHOTOS, "a/2")).isFalse();
+        long ofBen = put("b/1", "of ben");
+        till.die(true);
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(3_000);
+
+        assertThat(undelivered()).containsExactly("a/2 change hidden otherUser ann");
+        assertThat(Shops.notSynced(till)).isEmpty();
+        assertThat(List.of(isSynced(ofAnn), isSynced(ofBen))).containsExactly(false, true);
+        assertThat(shops.wasSent(server, "of ann")).isFalse();
+
+        logInOffline("ann", Shops.of("a"));
+        assertThat(text(till, "a/2")).isEqualTo(evicts ? "nothing" : "of ann");
+        assertThat(ClusterOracle.acknowledged(Lab.process(till), server)).isLessThan(ofAnn);
+        sync();
+
+        assertThat(text(server, "a/2")).isEqualTo("of ann");
+        assertThat(isSynced(ofAnn)).isTrue();
+        assertAllSynced();
+    }
+
+    @Test
+    void what_both_users_may_write_goes_out_under_the_next_login() {
+        annIsOffline(Shops.of("a"));
+        long commit = put("a/1", "of ann");
+
+        logIn("ben", Shops.of("a"));
+
+        assertThat(List.of(text(server, "a/1"), text(till, "a/1"))).containsOnly("of ann");
+        assertThat(isSynced(commit)).isTrue();
+        assertAllSynced();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 5, 8, 13, 200})
+    void a_refused_write_never_goes_out_under_the_next_users_rights_wherever_the_power_fails(int afterMs) {
+        annIsOffline(READ_ONLY);
+        put("a/1", "of ann");
+        sync();
+
+        till.logIn(grant("boss", Permissions.ALL));
+        database().sync().stop();
+        database().sync().start();
+        lab.run(afterMs);
+        till.die(true);
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(5_000);
+
+        assertThat(List.of(text(server, "a/1"), text(till, "a/1"))).containsOnly("original");
+        assertThat(undelivered()).containsExactly("a/1 change hidden otherUser ann");
+        assertThat(isSynced(Lab.head(till))).isTrue();
+    }
+
+    @Test
+    void two_users_changes_of_one_document_stay_apart_and_both_arrive() {
+        annIsOffline(READ_ONLY);
+        put("a/1", "of ann");
+        logIn("ben", READ_ONLY);
+        lab.write(till, t -> Lab.set(t, PHOTOS, "a/1", "note", "of ben"));
+        logIn("boss", Permissions.ALL);
+        lab.write(till, t -> Lab.set(t, PHOTOS, "a/1", "table", 7));
+        lab.run(1_000);
+        assertThat(undelivered()).containsExactly("a/1 change hidden otherUser ann", "a/1 change hidden otherUser ben");
+
+        logIn("ben", Permissions.ALL);
+        assertThat(List.of(text(server, "a/1"), Lab.field(server, PHOTOS, "a/1", "note")))
+                .containsExactly("original", "of ben");
+        logIn("ann", Permissions.ALL);
+
+        for (SimulatedPeer peer : List.of(server, till)) {
+            assertThat(List.of("text", "note", "table").stream().map(field -> Lab.field(peer, PHOTOS, "a/1", field)))
+                    .containsExactly("of ann", "of ben", "7");
+        }
+        assertAllSynced();
+    }
+
+    @Test
+    void giving_up_another_users_change_leaves_the_present_users_own() {
+        annIsOffline(READ_ONLY);
+        put("a/1", "of ann");
+        logIn("boss", Permissions.ALL);
+        database().sync().stop();
+        lab.write(till, t -> Lab.set(t, PHOTOS, "a/1", "table", 7));
+
+        lab.write(till, t -> {
+            assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isFalse();
+            assertThat(t.giveUp(PHOTOS, id("a/1"), "ann")).isTrue();
+        });
+        assertThat(undelivered()).containsExactly("a/1 change visible waiting boss");
+        sync();
+        logIn("ann", Permissions.ALL);
+
+        assertThat(List.of(text(server, "a/1"), Lab.field(server, PHOTOS, "a/1", "table")))
+                .containsExactly("original", "7");
+        assertAllSynced();
+    }
+
+    @Test
+    void what_is_written_after_a_logout_belongs_to_the_next_user() {
+        annIsOffline(Shops.of("a"));
+        put("a/2", "of ann");
+        database().setLogin(Login.NONE);
+        put("b/1", "of nobody");
+
+        logIn("ben", Shops.of("b"));
+
+        assertThat(text(server, "b/1")).isEqualTo("of nobody");
+        assertThat(undelivered()).containsExactly("a/2 change hidden otherUser ann");
+    }
+
+    @Test
+    void an_idle_restricted_device_keeps_its_peer_info_and_makes_no_commit() {
+        annIsOffline(Shops.of("a"));
+        for (SimulatedPeer peer : List.of(server, till)) {
+            Lab.process(peer).database().presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));
+        }
+        database().smallPeerInfo().tell(true, "{}");
+        sync();
+        logIn("ann", Shops.of("b"));
+        lab.run(5_000);
+        long head = Lab.head(till);
+
+        lab.run(45_000);
+
+        assertThat(Lab.knows(till, DocumentKey.SMALL_PEER_INFO, till.peerKey().toString()))
+                .isTrue();
+        assertThat(Lab.head(till)).isEqualTo(head);
+    }
+}
