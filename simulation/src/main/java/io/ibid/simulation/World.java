@@ -189,7 +189,7 @@ public final class World implements Cluster {
     }
 
     private Shop openShop() {
-        ShopOracle shopOracle = new ShopOracle(oracle, peers, time);
+        ShopOracle shopOracle = new ShopOracle(oracle, peers);
         ShopDay day = new ShopDay(this, plan.traffic(), workload, claims, shopOracle, random.split());
         day.open();
         inspectRegularly(shopOracle);
@@ -515,7 +515,7 @@ public final class World implements Cluster {
 
     @Override
     public void write(SimulatedPeer peer) {
-        if (workload.mayWrite(peer.number()) && (shop == null || !shop.day.isLoggedOut(peer))) {
+        if (workload.mayWrite(peer.number()) && (shop == null || shop.day.hasUser(peer))) {
             Rights rights = claims.user(peer.number()).rights();
             write(peer, transaction -> workload.write(peer.number(), rights, transaction), () -> {});
         }

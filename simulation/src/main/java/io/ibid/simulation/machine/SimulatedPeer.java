@@ -204,6 +204,9 @@ public final class SimulatedPeer {
     public void logIn(Grant next) {
         grant = next;
         if (process != null) {
+            if (!process.hasAppliedUser()) {
+                process.appliedGrant = null;
+            }
             process.applyLogin();
         }
     }
@@ -254,6 +257,7 @@ public final class SimulatedPeer {
     /** One life of the device. */
     public final class Process implements SimulatedNetwork.Port, Clock, Timers, Randomness {
         private boolean up = true;
+        private @Nullable Grant appliedGrant;
         private final MemoryStorage scratch = new MemoryStorage();
         private final Database database;
 
@@ -318,8 +322,21 @@ public final class SimulatedPeer {
                 database.sync().access().setSigner(new VersionSigner(databaseId, authority::sign));
             }
             if (grant != null) {
-                database.setLogin(new Login(weakened(grant, grant.permissions()), List.of(SimulatedAuthority.KEY)));
+                Grant applied = grant;
+                database.setLogin(
+                        new Login(weakened(applied, applied.permissions()), List.of(SimulatedAuthority.KEY)),
+                        () -> appliedGrant = applied.equals(grant) ? applied : appliedGrant);
             }
+        }
+
+        /** Whether the database has finished hiding and evicting what the latest login may not see. */
+        public boolean hasAppliedLogin() {
+            return grant != null && grant.equals(appliedGrant);
+        }
+
+        /** Whether the database works for the user of the latest login, perhaps still with former rights. */
+        public boolean hasAppliedUser() {
+            return grant != null && appliedGrant != null && grant.userId().equals(appliedGrant.userId());
         }
 
         @Override

@@ -15,8 +15,8 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.network.VirtualTime;
 import io.ibid.simulation.population.User;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,16 +30,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
- *   <li>I17: a device reports no write of its present user as synced that the server lacks.
+ *   <li>I17: a device reports no write or content of its present user as synced that the server lacks.
  *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its author lacked.
  * </ul>
  */
 public final class ShopOracle {
 
     private static final int SERVER = 0;
-
-    /** A login takes effect with a few commits. This allows for the slowest disk, and for the writes that wait before them. */
-    private static final long SETTLE_US = 4_000_000;
 
     /** One document's part of a transaction on a device. */
     private static final class Write {
@@ -50,6 +47,8 @@ public final class ShopOracle {
 
         /** Whether its user has had the right to write the document, then or since. */
         private boolean wasPermitted;
+
+        private boolean isGivenUp;
 
         /** The content that it has attached, while the device answers for it. */
         private @Nullable AttachmentId content;
@@ -79,35 +78,24 @@ public final class ShopOracle {
     private final Oracle oracle;
     private final Claims claims;
     private final List<SimulatedPeer> peers;
-    private final VirtualTime time;
     private final List<Write> writes = new ArrayList<>();
-    private final long[] settledAtUs;
 
-    public ShopOracle(Oracle oracle, List<SimulatedPeer> peers, VirtualTime time) {
+    public ShopOracle(Oracle oracle, List<SimulatedPeer> peers) {
         this.oracle = oracle;
         this.claims = oracle.claims();
         this.peers = peers;
-        this.time = time;
-        this.settledAtUs = new long[peers.size()];
     }
 
     // ---- what happens
 
     public void loggedIn(int device, User user) {
-        if (!claims.user(device).equals(user)) {
-            settle(device);
-        }
+
         claims.loggedIn(device, user);
         for (Write write : writes) {
             write.wasPermitted |= write.device() == device
                     && write.user.equals(user.name())
                     && user.rights().mayWrite(write.key);
         }
-    }
-
-    /** The device begins to apply a login. */
-    public void settle(int device) {
-        settledAtUs[device] = time.nowUs() + SETTLE_US;
     }
 
     /** Takes the place of {@link Oracle#decided}. */
@@ -124,6 +112,15 @@ public final class ShopOracle {
                         present.name().equals(user.name()) && present.rights().mayWrite(write.key);
                 write.content = contentIn(changed.delta().slots(), write.dot());
                 writes.add(write);
+            }
+        }
+    }
+
+    /** The user gives up the undelivered work on this document. What has left the device may still arrive. */
+    public void gaveUp(int device, String user, DocumentKey key) {
+        for (Write write : writes) {
+            if (write.device() == device && write.user.equals(user) && write.key.equals(key)) {
+                write.isGivenUp = true;
             }
         }
     }
@@ -189,8 +186,8 @@ public final class ShopOracle {
     public void inspect() {
         for (SimulatedPeer peer : peers.subList(1, peers.size())) {
             SimulatedPeer.Process process = peer.process();
-            if (process != null && !peer.disk().isRefusing() && isSettled(peer.number())) {
-                requireSyncedAtServer(peer.number(), ClusterOracle.acknowledged(process, peers.get(SERVER)));
+            if (process != null && !peer.disk().isRefusing() && process.hasAppliedLogin()) {
+                requireSyncedAtServer(peer, process);
                 try (Published state = process.database().published()) {
                     requireHidden(peer.number(), state);
                 }
@@ -198,18 +195,24 @@ public final class ShopOracle {
         }
     }
 
-    private boolean isSettled(int device) {
-        return time.nowUs() >= settledAtUs[device];
-    }
-
-    private void requireSyncedAtServer(int device, long synced) {
+    private void requireSyncedAtServer(SimulatedPeer peer, SimulatedPeer.Process process) {
+        int device = peer.number();
+        long synced = ClusterOracle.acknowledged(process, peers.get(SERVER));
+        boolean coversContents = peer.release == Release.CURRENT && peers.get(SERVER).release == Release.CURRENT;
         for (Write write : writes) {
             if (write.device() == device
                     && write.commit <= synced
                     && isOfPresentUser(write)
-                    && oracle.shares().count("I17", isOwed(write))
-                    && !hasReached(SERVER, write)) {
-                throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
+                    && oracle.shares().count("I17", isOwed(write))) {
+                if (!hasReached(SERVER, write)) {
+                    throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
+                }
+                if (coversContents
+                        && peers.get(SERVER).process() != null
+                        && lacksContent(write)
+                        && process.database().sync().status().isDelivered(write.commit)) {
+                    throw new Violation("I17", write + " counts as delivered, but the server lacks its content");
+                }
             }
         }
     }
@@ -244,9 +247,11 @@ public final class ShopOracle {
         return write.user.equals(claims.user(write.device()).name());
     }
 
-    /** A write is owed to the server if it was acknowledged, no restore has taken it back, and no sync scope may have kept it local. */
+    /** A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no sync scope may have kept it local. */
     private boolean isOwed(Write write) {
-        return oracle.isAcknowledged(write.transaction) && !claims.wasScoped(write.device(), write.key.collection());
+        return !write.isGivenUp
+                && oracle.isAcknowledged(write.transaction)
+                && !claims.wasScoped(write.device(), write.key.collection());
     }
 
     private boolean hasReached(int peer, Write write) {
@@ -304,7 +309,7 @@ public final class ShopOracle {
     /** The first copy that one of these devices retains for its present user; null for none. */
     public @Nullable Violation retained(List<SimulatedPeer> devices) {
         for (SimulatedPeer device : devices) {
-            if (!isSettled(device.number())) {
+            if (!Objects.requireNonNull(device.process()).hasAppliedLogin()) {
                 return new Violation("I15", device.address() + " is still applying its login");
             }
             try (Published state = published(device)) {

@@ -4,13 +4,16 @@ import io.ibid.core.attachment.Attachments;
 import io.ibid.core.attachment.Upload;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.database.Database;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Claims;
+import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.ShopOracle;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.Rights;
@@ -20,6 +23,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,7 @@ public final class ShopDay {
         OUTAGE,
         PHOTO,
         NIGHTLY_EVICT,
+        GIVE_UP,
         COLLECT_GARBAGE
     }
 
@@ -95,11 +100,12 @@ public final class ShopDay {
         } else {
             database.sync().deliveries().expectServer();
         }
-        oracle.settle(peer.number());
     }
 
-    public boolean isLoggedOut(SimulatedPeer peer) {
-        return loggedOut.get(peer.number());
+    /** An app writes only after its user's login has returned. */
+    public boolean hasUser(SimulatedPeer peer) {
+        SimulatedPeer.Process process = peer.process();
+        return process != null && process.hasAppliedUser();
     }
 
     /** One random action at the peer, if it runs. */
@@ -118,7 +124,7 @@ public final class ShopDay {
                 database.revocations()
                         .add(SimulatedAuthority.revoke(name, authorityNowMs()), failure -> traceFailure(peer, failure));
             }
-        } else if (isLoggedOut(peer)) {
+        } else if (loggedOut.get(peer.number())) {
             logIn(peer, new User(pick(USERS), anyRights()), false);
         } else {
             switch (action) {
@@ -129,14 +135,34 @@ public final class ShopDay {
                 case LOG_OUT -> logOut(peer);
                 case OUTAGE -> cutUplink(peer);
                 case PHOTO -> takePhoto(peer, database.attachments());
-                case NIGHTLY_EVICT -> cluster.write(peer, workload::evictCollection, () -> {});
-                case COLLECT_GARBAGE -> {
-                    // The collector's ten minutes are longer than a run. This deletes what it would delete.
-                    cluster.trace(peer.address(), "collect", "");
-                    photos.forEach(database.attachments()::discard);
-                }
+                case NIGHTLY_EVICT -> write(peer, workload::evictCollection, () -> collectGarbage(peer, database));
+                case GIVE_UP -> giveUp(peer, workload.anyKey(), pick(USERS));
+                case COLLECT_GARBAGE -> collectGarbage(peer, database);
             }
         }
+    }
+
+    private void write(SimulatedPeer device, Consumer<Transaction> writes, Runnable done) {
+        if (hasUser(device)) {
+            cluster.write(device, writes, done);
+        }
+    }
+
+    private void giveUp(SimulatedPeer device, DocumentKey key, String author) {
+        write(
+                device,
+                transaction -> {
+                    cluster.trace(device.address(), "give up", Oracle.name(key) + " of " + author);
+                    oracle.gaveUp(device.number(), author, key);
+                    transaction.giveUp(key.collection(), key.id(), author);
+                },
+                () -> {});
+    }
+
+    /** The collector's ten minutes are longer than a run. This deletes what it would delete. */
+    private void collectGarbage(SimulatedPeer device, Database database) {
+        cluster.trace(device.address(), "collect", "");
+        photos.forEach(database.attachments()::discard);
     }
 
     private void logIn(SimulatedPeer device, User user, boolean expires) {
@@ -188,7 +214,7 @@ public final class ShopDay {
             upload.close();
             if (added instanceof Attachments.Added.Failed(Throwable cause)) {
                 traceFailure(device, cause);
-            } else if (isLoggedOut(device)) {
+            } else if (!hasUser(device)) {
                 attachments.unpin(id);
             } else {
                 cluster.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");

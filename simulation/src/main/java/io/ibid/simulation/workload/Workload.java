@@ -196,7 +196,7 @@ public final class Workload {
                         || (wish.isMutable() && wish.collection().equals(key.collection())));
     }
 
-    private DocumentKey anyKey() {
+    DocumentKey anyKey() {
         return new DocumentKey(
                 traffic.collections().get(random.nextInt(traffic.collections().size())),
                 Wish.id(random.nextInt(traffic.tenants()), random.nextInt(traffic.documentsPerTenant())));
