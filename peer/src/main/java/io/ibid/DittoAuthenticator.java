@@ -6,6 +6,7 @@ import io.ibid.legacy.DittoIdentity;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.peer.transport.ExpirationCall;
 import io.ibid.peer.transport.Login;
 import io.ibid.peer.transport.LoginRejectedException;
 import io.ibid.peer.transport.LoginRenewal;
@@ -64,7 +65,8 @@ public final class DittoAuthenticator {
          * Called on a thread of the SDK; expected to call {@link DittoAuthenticator#login}. While nobody is logged in it is called again every 5 s.
          *
          * @param timeUntilExpiration zero when nobody is logged in
-         * @return complete when the login was tried; what it fails with is logged
+         * @return complete when the login was tried; what it fails with is logged. A handler that has not completed after 20 s, or after
+         *     half of {@code timeUntilExpiration}, is interrupted and called again
          */
         CompletionStage<Void> onExpiration(Ditto ditto, Duration timeUntilExpiration) throws Exception;
     }
@@ -231,10 +233,11 @@ public final class DittoAuthenticator {
     }
 
     /** Asks the handler to log in, and waits until it says that it has tried. */
-    private void expires(Duration left) throws Exception {
+    private void expires(Duration left) throws InterruptedException {
         ExpirationHandler asked = handler;
         if (asked != null) {
-            asked.onExpiration(ditto.get(), left).toCompletableFuture().get();
+            new ExpirationCall(database.sync().logins(), server, asked.getClass().getName())
+                    .run(() -> asked.onExpiration(ditto.get(), left), left);
         }
     }
 

@@ -139,7 +139,12 @@ final class Dialer implements Links.Dialler {
     @Override
     public void failed(ConnectionFailure failure) {
         if (!(phase instanceof Stopped)) {
-            reportFailure(failure);
+            if (failure.kind() == ConnectionFailure.Kind.ABANDONED) {
+                onSilentClose(failure);
+            } else {
+                silentCloses = 0;
+                reportFailure(failure);
+            }
             backOff(0, false);
         }
     }
@@ -180,15 +185,18 @@ final class Dialer implements Links.Dialler {
             resetAfterSuccess();
         } else if (error == null) {
             ConnectionFailure known = session.failure();
-            lastFailure = new ConnectionFailure(
+            onSilentClose(new ConnectionFailure(
                     known == null ? ConnectionFailure.Kind.CLOSED : known.kind(),
-                    "the connection ended during the handshake: " + reason);
-            // A peer that is starting or stopping may close a few connections like this.
-            if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentCloses)) {
-                reportFailure(lastFailure);
-            }
+                    "the connection ended during the handshake: " + reason));
         }
         backOff(session.retryAfterMs(), error != null && error.isMisconfiguration());
+    }
+
+    /** A peer that is starting, stopping or asleep ends a few handshakes without a reason, so only a series of them is a failure. */
+    private void onSilentClose(ConnectionFailure failure) {
+        if (SyncThreshold.DIAL_SILENT_CLOSES.isReachedBy(++silentCloses)) {
+            reportFailure(failure);
+        }
     }
 
     /** Any session with the peer has closed. */

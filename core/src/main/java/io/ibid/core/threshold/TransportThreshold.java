@@ -23,6 +23,8 @@ public enum TransportThreshold implements Threshold {
     LOGIN_RESPONSE_BYTES(Range.limit(1 << 20)),
     /** The longest delay between two attempts to renew a login. */
     LOGIN_RENEWAL_BACKOFF_MS(Range.limit(60_000)),
+    /** An expiration handler that has not completed within this time is called again. */
+    LOGIN_HANDLER_MS(Range.limit(20_000)),
     /** Time by which the issue of a remote peer's certificate may lie ahead of the local clock. */
     CERTIFICATE_CLOCK_SKEW_MS(Range.limit(600_000)),
 

@@ -100,7 +100,11 @@ final class IncomingConnections {
         } catch (IOException failed) {
             ConnectionFailure failure = NetworkErrors.classify(failed);
             links.onLoop(() -> rejectionListener.accept(incoming.address(), failure));
-            warn(incoming, failure.text());
+            if (failure.kind() != ConnectionFailure.Kind.ABANDONED) {
+                warn(incoming, failure.text());
+            } else if (rejections.isNew(incoming.host(), failure.text())) {
+                log.info("{}: a connection from {} has ended: {}", incoming.listener(), incoming.host(), failure.text());
+            }
             return false;
         }
     }

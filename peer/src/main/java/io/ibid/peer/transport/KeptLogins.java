@@ -74,8 +74,6 @@ final class KeptLogins {
                 || !(fields.get("expiresAtMs") instanceof Value.Int(long expiresAtMs))) {
             return null;
         }
-        // A clock that was put back does not make a login last longer than it was meant to.
-        long leftMs = Math.max(0, Math.min(expiresAtMs - System.currentTimeMillis(), lifeMs));
         return new Login(
                 credential,
                 userId,
@@ -83,7 +81,7 @@ final class KeptLogins {
                 PeerCredential.read(fields),
                 fields.get("requiresCredentials").equals(Value.of(true)),
                 fields.get("secretHash") instanceof Value.Text(String hash) ? hash : "",
-                Login.Lifetime.of(lifeMs, leftMs));
+                Login.Lifetime.restored(lifeMs, expiresAtMs));
     }
 
     private void write() {
@@ -96,12 +94,12 @@ final class KeptLogins {
     }
 
     private static Value.Struct fields(Login login) {
-        long leftMs = login.lifetime().leftMs();
+        Login.Lifetime lifetime = login.lifetime();
         Value.Struct.Builder fields = Value.Struct.builder()
                 .put("credential", Value.of(login.credential()))
                 .put("userId", Value.of(login.userId()))
-                .put("lifeMs", Value.of(login.lifetime().totalMs()))
-                .put("expiresAtMs", Value.of(leftMs == 0 ? 0 : System.currentTimeMillis() + leftMs))
+                .put("lifeMs", Value.of(lifetime.totalMs()))
+                .put("expiresAtMs", Value.of(lifetime.monotonicLeftMs() > 0 ? lifetime.endAtMs() : 0))
                 .put("clientInfo", login.clientInfo() == null ? Value.NULL : Value.of(login.clientInfo()))
                 .put("requiresCredentials", Value.of(login.requiresCredentials()))
                 .put("secretHash", Value.of(login.secretHash()));

@@ -23,34 +23,51 @@ public record Login(
         Lifetime lifetime) {
 
     /**
-     * How long a login lasts. The earlier of its two ends counts.
+     * How long a login lasts, by the clocks of this device.
      *
      * @param totalMs the whole time for which it was granted
-     * @param endNs its end by {@link System#nanoTime}, which stops while the machine sleeps
-     * @param endAtMs its end by the wall clock, which may be set back
+     * @param endNs its latest end by {@link System#nanoTime}, which stops while the machine sleeps
+     * @param endAtMs its end by the wall clock as that was set at the login; 0 if it has ended for good
      */
     record Lifetime(long totalMs, long endNs, long endAtMs) {
         static Lifetime of(long totalMs, long leftMs) {
-            return new Lifetime(
-                    totalMs,
-                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leftMs),
-                    System.currentTimeMillis() + leftMs);
+            return new Lifetime(totalMs, inNs(leftMs), System.currentTimeMillis() + leftMs);
         }
 
-        long leftMs() {
-            long monotonicMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
-            return Math.max(0, Math.min(monotonicMs, endAtMs - System.currentTimeMillis()));
+        /** Of an earlier process. The wall clock may be wrong now, so all that is certain is that no more than the whole time is left. */
+        static Lifetime restored(long totalMs, long endAtMs) {
+            return new Lifetime(totalMs, inNs(endAtMs == 0 ? 0 : totalMs), endAtMs);
         }
+
+        private static long inNs(long delayMs) {
+            return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs);
+        }
+
+        long monotonicLeftMs() {
+            return TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
+        }
+    }
+
+    /**
+     * Nothing that is stored depends on the present wall clock, so a login is valid again once a wrong clock is corrected. If the clock was
+     * wrong at the login, the period that the server has granted applies.
+     */
+    long leftMs(long wallMs) {
+        long leftMs = lifetime.endAtMs() - wallMs;
+        if (peerCredential != null && wallMs >= peerCredential.grant().issuedAtMs()) {
+            leftMs = Math.max(leftMs, peerCredential.grant().expiresAtMs() - wallMs);
+        }
+        return Math.max(0, Math.min(leftMs, lifetime.monotonicLeftMs()));
     }
 
     /** The time until it expires; zero once it has. */
     public Duration left() {
-        return Duration.ofMillis(lifetime.leftMs());
+        return Duration.ofMillis(leftMs(System.currentTimeMillis()));
     }
 
     /** The time until half of its lifetime is over; zero once it is. */
     public Duration untilHalf() {
-        return Duration.ofMillis(Math.max(0, lifetime.leftMs() - lifetime.totalMs() / 2));
+        return Duration.ofMillis(Math.max(0, left().toMillis() - lifetime.totalMs() / 2));
     }
 
     public boolean isHalfOver() {
@@ -58,7 +75,7 @@ public record Login(
     }
 
     boolean isValid() {
-        return lifetime.leftMs() > 0;
+        return !left().isZero();
     }
 
     /** The same login, expired. */
@@ -70,7 +87,7 @@ public record Login(
                 peerCredential,
                 requiresCredentials,
                 secretHash,
-                Lifetime.of(lifetime.totalMs(), 0));
+                Lifetime.restored(lifetime.totalMs(), 0));
     }
 
     /** Without the credential. */

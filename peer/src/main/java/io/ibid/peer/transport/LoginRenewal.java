@@ -5,7 +5,6 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS
 import io.ibid.core.env.Logs;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,7 +33,7 @@ public final class LoginRenewal {
     @FunctionalInterface
     public interface Request {
         /** @param left zero if nobody is logged in */
-        void logIn(Duration left) throws Exception;
+        void logIn(Duration left) throws InterruptedException;
     }
 
     /** @param current gives the valid login, or null */
@@ -93,12 +92,8 @@ public final class LoginRenewal {
     private void ask(Duration left) throws InterruptedException {
         try {
             request.logIn(left);
-        } catch (InterruptedException stopped) {
-            throw stopped;
-        } catch (ExecutionException e) {
-            log.error("The expiration handler failed", e.getCause());
-        } catch (Exception e) { // the application's own
-            log.error("The expiration handler failed", e);
+        } catch (RuntimeException e) { // a dead thread would renew nothing
+            log.error("Renewing the login failed, and will be retried", e);
         }
     }
 

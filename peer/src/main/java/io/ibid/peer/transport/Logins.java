@@ -170,6 +170,10 @@ public final class Logins {
         return login != null && login.isValid() ? login : null;
     }
 
+    boolean isLoggingIn(ServerAddress server) {
+        return locked(() -> accountAt(server).running > 0);
+    }
+
     /** Forgets the login and the token. A login that is in flight is discarded. */
     public void forget(ServerAddress server) {
         change(() -> {

@@ -107,6 +107,9 @@ final class SocketWire implements Wire {
     @Override
     public void finish() throws IOException {
         socket.shutdownOutput();
+        if (!plain.isOutputShutdown()) { // TLS leaves the plain socket alone
+            plain.shutdownOutput();
+        }
     }
 
     /** Closes the plain socket: closing a TLS socket waits for a writer that is blocked on a remote peer that does not read. */

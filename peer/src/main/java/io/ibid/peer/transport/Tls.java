@@ -4,10 +4,9 @@ import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
-import java.net.SocketException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -73,7 +73,6 @@ final class Tls {
         private final @Nullable PeerCredential credential;
         private final InflowMeter meter = new InflowMeter();
         private final SSLSocket socket;
-        private boolean hasReachedCertificates;
         private boolean isLoginNegotiated;
 
         Handshake(Socket plain, Identity identity) throws IOException {
@@ -89,9 +88,9 @@ final class Tls {
                         new TrustManager[] {new PeerTrust(this::verify)},
                         null);
                 // TLS reads the given stream up to its end before it turns to the socket's own, so the meter sees every
-                // byte.
+                // byte. It must leave the plain socket open when it fails, for awaitRemoteClose.
                 this.socket = (SSLSocket)
-                        context.getSocketFactory().createSocket(plain, meter.counting(plain.getInputStream()), true);
+                        context.getSocketFactory().createSocket(plain, meter.counting(plain.getInputStream()), false);
             } catch (GeneralSecurityException e) {
                 throw new IOException("cannot set up TLS: " + e.getMessage(), e);
             }
@@ -132,7 +131,6 @@ final class Tls {
 
         /** The socket knows the protocol by the time it asks for a certificate or shows one, and only while the handshake runs. */
         private void readProtocol() {
-            hasReachedCertificates = true;
             isLoginNegotiated = BY_LOGIN.equals(socket.getHandshakeApplicationProtocol());
         }
 
@@ -171,11 +169,19 @@ final class Tls {
                 socket.startHandshake();
             } catch (IOException failed) {
                 log.debug("TLS handshake with {} failed: {}", plain, failed.toString());
-                throw isLate.getNow(false)
-                        ? new ConnectionException(
-                                Kind.NO_RESPONSE,
-                                "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms")
-                        : new ConnectionException(kindOf(failed), describe(failed));
+                Throwable rejection = NetworkErrors.find(failed, CertificateException.class);
+                if (rejection != null) {
+                    awaitRemoteClose();
+                    throw new ConnectionException(kindOfRejection(), String.valueOf(rejection.getMessage()));
+                }
+                if (isLate.getNow(false)) {
+                    throw new ConnectionException(
+                            Kind.ABANDONED,
+                            "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms");
+                }
+                throw isCutOff(failed)
+                        ? new ConnectionException(Kind.ABANDONED, "the connection was closed during the TLS handshake")
+                        : new ConnectionException(kindOfRejection(), describeRemoteRejection());
             } finally {
                 isLate.complete(false);
             }
@@ -191,25 +197,33 @@ final class Tls {
             }
         }
 
-        /** A side that closes before any certificate was asked for may be a proxy or a port scanner, and says nothing about its key. */
-        private Kind kindOf(IOException failed) {
-            boolean isClosed = NetworkErrors.find(failed, EOFException.class) != null
-                    || NetworkErrors.find(failed, SocketException.class) != null;
-            if (isClosed && !hasReachedCertificates) {
-                return Kind.CLOSED;
+        /**
+         * Lets the remote peer read our alert. Closing at once would reset the connection while that peer still writes, and it could not tell
+         * a rejection from an abandoned handshake. The handshake's timer bounds the wait.
+         */
+        private void awaitRemoteClose() {
+            try {
+                plain.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException closed) {
+                log.debug("the rejected connection {} has ended: {}", plain, closed.toString());
             }
+        }
+
+        /** Whether the connection has ended without an alert, and without bytes that show a peer without TLS. */
+        private static boolean isCutOff(IOException failed) {
+            return !(failed instanceof SSLException)
+                    || (failed.getCause() instanceof IOException cause && !(cause instanceof SSLException))
+                    || String.valueOf(failed.getMessage()).contains("close_notify");
+        }
+
+        private Kind kindOfRejection() {
             if (group == null && credential == null) {
                 return Kind.NO_CREDENTIAL;
             }
             return isLoginNegotiated ? Kind.OTHER_AUTHORITY : Kind.OTHER_KEY;
         }
 
-        /** How a peer without TLS, or one that rejects our certificate, ends the handshake depends on timing. */
-        private String describe(IOException failed) {
-            Throwable rejection = NetworkErrors.find(failed, CertificateException.class);
-            if (rejection != null) {
-                return String.valueOf(rejection.getMessage());
-            }
+        private String describeRemoteRejection() {
             if (credential != null) {
                 return "the remote peer ended the TLS handshake; both peers need a valid login at the same server (--login)"
                         + (group == null ? "" : ", or the same shared key (--shared-key)");

@@ -12,10 +12,12 @@ import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,6 +165,45 @@ class ConnectionFailureTest {
         }
     }
 
+    /** The relay passes on the dialer's first bytes and the listener's certificate, and then closes, as a peer that has given up does. */
+    @Test
+    @Tag("slow")
+    void an_abandoned_handshake_blames_no_key_on_either_side() throws Exception {
+        SharedKey key = newKey();
+        PeerAddress target = PeerAddress.parse(listener("shop", key));
+        OpenDatabase listener = databases.getLast();
+        try (ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            OpenDatabase dialer = dial("127.0.0.1:" + relay.getLocalPort(), key);
+            abandonHandshake(relay, target);
+            try (Socket second = relay.accept()) {
+                assertThat(warnings("")).isEmpty();
+                assertThat(findings(dialer)).contains("still connecting").doesNotContain("cannot connect");
+            }
+            while (warnings("").isEmpty()) {
+                abandonHandshake(relay, target);
+            }
+            assertThat(warnings("")).singleElement().asString().contains("was closed during the TLS handshake");
+            assertThat(findings(dialer) + warnings("")).doesNotContain(" key", "login");
+            assertThat(findings(listener)).doesNotContain("cannot connect");
+        }
+    }
+
+    private static void abandonHandshake(ServerSocket relay, PeerAddress target) throws IOException {
+        try (Socket dialer = relay.accept();
+                Socket listener = new Socket(InetAddress.getLoopbackAddress(), target.port())) {
+            byte[] buffer = new byte[16 << 10];
+            listener.getOutputStream().write(buffer, 0, dialer.getInputStream().read(buffer));
+            dialer.getOutputStream().write(listener.getInputStream().readNBytes(700));
+        }
+    }
+
+    private static String findings(OpenDatabase database) {
+        try (Execution rows = database.execute(
+                "SELECT message FROM system:sync_diagnosis", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
+            return rows.rest().stream().map(row -> row.value().toString()).toList().toString();
+        }
+    }
+
     @Test
     void the_same_cause_is_reported_again_after_a_success() throws Exception {
         String address = closedPort();
@@ -205,6 +246,6 @@ class ConnectionFailureTest {
     void a_login_ends_by_the_wall_clock_too() {
         long inAnHourNs = System.nanoTime() + 3_600_000_000_000L;
         Login.Lifetime afterSleep = new Login.Lifetime(3_600_000, inAnHourNs, System.currentTimeMillis() - 1);
-        assertThat(afterSleep.leftMs()).isZero();
+        assertThat(new Login("j", "u", null, null, true, "", afterSleep).left()).isZero();
     }
 }

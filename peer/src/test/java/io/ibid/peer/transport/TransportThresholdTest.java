@@ -9,6 +9,7 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_PIECE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
@@ -48,6 +49,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -114,6 +118,7 @@ class TransportThresholdTest {
         Network(Tuning tuning, @Nullable SharedKey key) {
             scope = tuning.install();
             transport = new Transport(loop, loop, "t", TestKeys.device(), "pk", key);
+            transport.whenHandshakeFails((from, failure) -> far.failed(failure));
             address = transport
                     .listen(PeerAddress.parse("127.0.0.1:0"), far::connected)
                     .address();
@@ -155,6 +160,7 @@ class TransportThresholdTest {
         aStreamMakesItsWriterWait();
         loginsAreBounded();
         renewalsBackOffUpToABound();
+        anExpirationHandlerThatHangsIsGivenUp();
         aCertificateMayBeALittleAhead();
         aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt();
         rejectionsAreRememberedUpToABound();
@@ -271,7 +277,6 @@ class TransportThresholdTest {
             assertThat(excess.getInputStream().read()).isEqualTo(-1);
         }
         try (Network network = new Network(production.with(TLS_HANDSHAKE_MS, 100), KEY);
-                LogLines log = new LogLines(IncomingConnections.class.getName());
                 Socket trickling = network.rawClient()) {
             // A TLS record of 16 KiB, one byte at a time: no single read takes long.
             trickling.getOutputStream().write(new byte[] {0x16, 3, 3, 0x40, 0});
@@ -282,15 +287,14 @@ class TransportThresholdTest {
                         }
                     })
                     .isInstanceOf(IOException.class);
-            log.await("did not finish within 100 ms", 1);
+            assertThat(network.far.reasons.take()).contains("did not finish within 100 ms");
         }
     }
 
     /** The handshake gets 2,000 bytes a second, which is ten times what it needs to go on. */
     private void bytesExtendAHandshakeUpToABound() throws Exception {
         Tuning impatient = production.with(TLS_HANDSHAKE_MS, 500).with(HANDSHAKE_EXTENSION_MS, 1_000);
-        try (Network network = new Network(impatient, KEY);
-                LogLines log = new LogLines(IncomingConnections.class.getName())) {
+        try (Network network = new Network(impatient, KEY)) {
             long startNs = System.nanoTime();
             try (Socket slow = network.rawClient()) {
                 slow.getOutputStream().write(new byte[] {0x16, 3, 3, 0x40, 0});
@@ -304,7 +308,7 @@ class TransportThresholdTest {
             }
             assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs))
                     .isGreaterThanOrEqualTo(1_500);
-            log.await("did not finish within 500 ms", 1);
+            assertThat(network.far.reasons.take()).contains("did not finish within 500 ms");
         }
     }
 
@@ -353,6 +357,19 @@ class TransportThresholdTest {
                 }
                 renewal.stop();
             }
+        }
+    }
+
+    private void anExpirationHandlerThatHangsIsGivenUp() throws InterruptedException {
+        try (Network network = new Network(production.with(LOGIN_HANDLER_MS, 300), null);
+                LogLines log = new LogLines(ExpirationCall.class.getName())) {
+            Logins logins = network.transport.logins();
+            ServerAddress server = ServerAddress.parse("http://127.0.0.1:1");
+            new ExpirationCall(logins, server, "Prompt").run(() -> CompletableFuture.completedStage(null), Duration.ZERO);
+            new ExpirationCall(logins, server, "Silent").run(CompletableFuture::new, Duration.ZERO);
+            new ExpirationCall(logins, server, "Blocking").run(() -> new LinkedBlockingQueue<CompletionStage<Void>>().take(), Duration.ZERO);
+            log.await("The expiration handler Silent has not completed within 300 ms", 1);
+            log.await("The expiration handler Blocking has not completed within 300 ms", 1);
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionCheck {
     /** Failures that a device which was switched off, a port scanner or a load balancer's probe causes too. */
     private static final Set<Kind> INCONCLUSIVE =
-            EnumSet.of(Kind.UNKNOWN_HOST, Kind.REFUSED, Kind.NO_RESPONSE, Kind.NOT_A_PEER, Kind.CLOSED, Kind.OTHER);
+            EnumSet.of(Kind.UNKNOWN_HOST, Kind.REFUSED, Kind.NO_RESPONSE, Kind.NOT_A_PEER, Kind.CLOSED, Kind.ABANDONED, Kind.OTHER);
 
     private static final ConnectionFailure NO_ROOM =
             new ConnectionFailure(Kind.AT_CAPACITY, "this peer has as many discovered links as it may");
@@ -105,7 +105,11 @@ final class ConnectionCheck {
             case UNREACHABLE, REJECTED, AT_CAPACITY, OTHER_GROUP -> {
                 // Without a failure, this peer has had no room to try.
                 ConnectionFailure failure = Objects.requireNonNullElse(status.failure(), NO_ROOM);
-                if (facts.isAlone() || status.candidate().isForced() || isFault(failure)) {
+                if (failure.kind() == Kind.ABANDONED) {
+                    if (facts.isAlone()) {
+                        addConnecting(address, status.peer());
+                    }
+                } else if (facts.isAlone() || status.candidate().isForced() || isFault(failure)) {
                     addOutgoing(address, status.peer(), failure);
                 }
             }
@@ -202,8 +206,12 @@ final class ConnectionCheck {
                         ? new Explanation(Cause.SERVER_UNREACHABLE, "the connection is closed without a response")
                         : new Explanation(
                                 Cause.CONNECTION_FAILED,
-                                "the other side closes the connection without a reason: its application denies it, only one of the two has a"
-                                        + " key, or a proxy blocks the port");
+                                "the other side closes the connection without a reason: its application denies it, or a proxy blocks"
+                                        + " the port");
+            case ABANDONED ->
+                new Explanation(
+                        unreachable,
+                        "handshakes get no response or are cut off: the host is overloaded, or a firewall or proxy blocks the port" + detail);
             case OTHER ->
                 new Explanation(
                         isServer ? Cause.SERVER_UNREACHABLE : Cause.CONNECTION_FAILED, "the attempt fails" + detail);
