@@ -236,7 +236,8 @@ public final class DittoAuthenticator {
     private void expires(Duration left) throws InterruptedException {
         ExpirationHandler asked = handler;
         if (asked != null) {
-            new ExpirationCall(database.sync().logins(), server, asked.getClass().getName())
+            new ExpirationCall(
+                            database.sync().logins(), server, asked.getClass().getName())
                     .run(() -> asked.onExpiration(ditto.get(), left), left);
         }
     }

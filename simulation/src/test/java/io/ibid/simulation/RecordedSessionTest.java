@@ -2,9 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
 import java.io.IOException;
@@ -31,7 +34,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RecordedSessionTest extends SessionScene {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
-    private static final List<String> KEPT = List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0");
+    private static final List<String> KEPT = List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -81,6 +84,7 @@ class RecordedSessionTest extends SessionScene {
         aDownloadThatBreaksOff();
         forgottenDeletions();
         aRefusal();
+        aRenewal();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
@@ -184,6 +188,20 @@ class RecordedSessionTest extends SessionScene {
         lab.run(100);
         lab.write(device, t -> Lab.delete(t, "cars", "far"));
         lab.run(100);
+    }
+
+    private void aRenewal() {
+        SimulatedPeer issuer = lab.peer(true);
+        SimulatedPeer till = lab.peer(false);
+        issuer.logIn(Grant.SERVER);
+        till.logIn(new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        lab.start(issuer, List.of());
+        lab.start(till, List.of(issuer), CARS);
+        lab.run(500);
+        till.logIn(new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 2, Grant.NEVER));
+        lab.network.renewed(till.address());
+        lab.write(till, t -> Lab.insert(t, "cars", "renewed", "x", 1));
+        lab.run(500);
     }
 
     /** The frames, each with a line for every message in it. */

@@ -7,7 +7,6 @@ import io.ibid.cli.mesh.Scene.Member;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,8 +47,6 @@ class WrongClockDiagnosisTest {
 
                 clock.jumpTo(Duration.ZERO);
                 team.awaitCount(fast, CLOCK_FINDINGS, 0);
-                till.database.sync().stop();
-                till.database.sync().start(List.of(address), List.of());
                 till.awaitHealthy(1);
             }
         }

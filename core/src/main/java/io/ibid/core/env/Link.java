@@ -49,7 +49,7 @@ public interface Link {
      *
      * @param peerKey the compressed public point in its HELLO
      * @param claimsServer whether its HELLO says that it is a server
-     * @param credential the credential in its HELLO
+     * @param credential the credential in its HELLO, or in a later RENEW
      * @return the encoding of its {@code Grant}, whose package depends on this one
      * @throws io.ibid.core.error.IbidException with the reason, which the remote peer is told, if it is rejected
      */
@@ -81,6 +81,9 @@ public interface Link {
 
         /** The link is about to close, for a cause that a diagnosis should name. Only the first call counts. */
         default void failing(ConnectionFailure failure) {}
+
+        /** This peer has logged in again. The remote peer must get this credential, or the link must close. */
+        default void renewed(byte[] credential) {}
 
         /** The link is gone. Last call. */
         void closed(String reason);

@@ -40,7 +40,9 @@ public final class ExpirationCall {
      * @param left the rest of the present login, half of which stays for another call; zero if there is none
      */
     public void run(Callable<CompletionStage<Void>> handler, Duration left) throws InterruptedException {
-        long limitMs = Math.min(LOGIN_HANDLER_MS.startTimer(), left.isZero() ? Long.MAX_VALUE : Math.max(left.toMillis() / 2, GRACE_MS));
+        long limitMs = Math.min(
+                LOGIN_HANDLER_MS.startTimer(),
+                left.isZero() ? Long.MAX_VALUE : Math.max(left.toMillis() / 2, GRACE_MS));
         Login before = logins.current(server);
         Thread caller = Thread.ofVirtual().name("ibid-expiration-handler").start(() -> call(handler));
         boolean isInTime = false;

@@ -103,7 +103,8 @@ final class IncomingConnections {
             if (failure.kind() != ConnectionFailure.Kind.ABANDONED) {
                 warn(incoming, failure.text());
             } else if (rejections.isNew(incoming.host(), failure.text())) {
-                log.info("{}: a connection from {} has ended: {}", incoming.listener(), incoming.host(), failure.text());
+                log.info(
+                        "{}: a connection from {} has ended: {}", incoming.listener(), incoming.host(), failure.text());
             }
             return false;
         }

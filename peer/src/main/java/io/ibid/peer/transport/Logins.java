@@ -32,9 +32,6 @@ public final class Logins {
     /** The {@code error.code} with which a server rejects a login for a database that it does not serve. */
     public static final String UNKNOWN_DATABASE = "unknown-database";
 
-    /** Why a link that showed the previous credential is closed. Its dialer reconnects at once. */
-    static final String RENEWED = "the login was renewed";
-
     private static final Logger log = Logs.of(Logins.class);
 
     private final LoginClient client;
@@ -194,13 +191,6 @@ public final class Logins {
                         logins.put(server.toString(), login.ended());
                     }
                 }));
-    }
-
-    /** Why a session that showed this credential to the server must end; null if it may stay. */
-    @Nullable
-    String whyObsolete(ServerAddress server, String credential) {
-        Login login = current(server);
-        return login == null || login.credential().equals(credential) ? null : RENEWED;
     }
 
     /** Nobody waits for a login any more. */

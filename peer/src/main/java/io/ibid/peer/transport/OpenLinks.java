@@ -23,6 +23,11 @@ final class OpenLinks {
         /** Null if the link may stay. */
         @Nullable
         String whyObsolete();
+
+        /** The credential of a login that is newer than the last one that the link has shown, once for each login; otherwise null. */
+        default byte @Nullable [] renewal() {
+            return null;
+        }
     }
 
     private final Executor loop;
@@ -54,14 +59,24 @@ final class OpenLinks {
         if (!isStarted || closed) {
             link.cut("the database is closed");
         }
+        renew(link, validity);
     }
 
-    /** Closes the links that this peer's present identity does not allow. */
-    void closeObsolete() {
+    private void renew(WireLink link, Validity validity) {
+        byte[] credential = validity.renewal();
+        if (credential != null) {
+            onLoop(() -> link.renew(credential));
+        }
+    }
+
+    /** Closes the links that this peer's present identity does not allow, and shows a new login on the others. */
+    void onIdentityChanged() {
         links.forEach((link, validity) -> {
             String reason = validity.whyObsolete();
             if (reason != null) {
                 onLoop(() -> link.close(reason));
+            } else {
+                renew(link, validity);
             }
         });
     }

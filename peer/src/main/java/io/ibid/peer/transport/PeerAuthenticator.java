@@ -123,6 +123,24 @@ final class PeerAuthenticator {
     }
 
     OpenLinks.Validity validityOf(SocketWire wire) {
-        return () -> wire.proof().whyObsolete(identity());
+        return new OpenLinks.Validity() {
+            private @Nullable PeerCredential shown =
+                    wire.proof() instanceof Proof.ByCertificate proof ? proof.own() : null;
+
+            @Override
+            public @Nullable String whyObsolete() {
+                return wire.proof().whyObsolete(identity());
+            }
+
+            @Override
+            public synchronized byte @Nullable [] renewal() {
+                PeerCredential current = shown == null ? null : identity().credential();
+                if (current == null || current.equals(shown)) {
+                    return null;
+                }
+                shown = current;
+                return Proof.ByCertificate.renewal(current);
+            }
+        };
     }
 }

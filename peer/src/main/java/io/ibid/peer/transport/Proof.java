@@ -7,6 +7,11 @@ import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.ByteWriter;
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
@@ -65,10 +70,45 @@ sealed interface Proof {
      * @param local this peer's identity at the time of the handshake
      */
     record ByCertificate(X509Certificate remote, PeerCredential own, Identity local) implements Proof {
+        /** The first byte of a certificate in DER. No encoded grant begins with it. */
+        private static final byte SEQUENCE = 0x30;
+
+        /** The credential of a RENEW. TLS cannot show another certificate, so the new one goes before its grant. */
+        static byte[] renewal(PeerCredential renewed) {
+            try {
+                return new ByteWriter()
+                        .bytes(renewed.certificate().getEncoded())
+                        .bytes(renewed.grant().encode())
+                        .toByteArray();
+            } catch (CertificateEncodingException e) {
+                throw new AssertionError("a certificate that was parsed cannot be encoded", e);
+            }
+        }
+
+        /** The handshake has proved that the remote peer owns its key, so any certificate of our CA for that key is its own. */
         @Override
         public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
             requireKey(remote, peerKey);
-            if (!PeerCredential.certifies(remote, credential)) {
+            if (credential.length == 0 || credential[0] != SEQUENCE) {
+                return grantOf(remote, peerKey, credential);
+            }
+            ByteArrayInputStream in = new ByteArrayInputStream(credential);
+            X509Certificate renewed;
+            try {
+                renewed = (X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(in);
+                renewed.verify(own.authority().getPublicKey());
+            } catch (GeneralSecurityException e) {
+                throw rejected("the renewed certificate is damaged, or from another CA");
+            }
+            if (!renewed.getPublicKey().equals(remote.getPublicKey())) {
+                throw rejected("the renewed certificate belongs to another peer");
+            }
+            return grantOf(renewed, peerKey, in.readAllBytes());
+        }
+
+        private Grant grantOf(X509Certificate certificate, byte[] peerKey, byte[] credential) {
+            if (!PeerCredential.certifies(certificate, credential)) {
                 throw rejected("the permissions in HELLO are not those of the certificate of the connection");
             }
             if (!local.isValid()) {
@@ -101,10 +141,6 @@ sealed interface Proof {
 
         @Override
         public @Nullable String whyObsolete(Identity now) {
-            PeerCredential current = now.credential();
-            if (current != null && !current.certificate().equals(own.certificate())) {
-                return Logins.RENEWED;
-            }
             // A certificate that was invalid from the start is rejected at HELLO, which tells the remote peer why.
             return local.isValid() ? now.defect() : null;
         }

@@ -18,7 +18,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.util.Collection;
 import java.util.Set;
@@ -164,7 +163,7 @@ public final class Transport implements Links, AutoCloseable {
         return links.identityMetadata();
     }
 
-    /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are closed. */
+    /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are renewed or closed. */
     public void whenCredentialChanges(Runnable listener) {
         credentialListener = listener;
     }
@@ -176,7 +175,7 @@ public final class Transport implements Links, AutoCloseable {
 
     private void onIdentityChanged() {
         credentialListener.run();
-        links.closeObsolete();
+        links.onIdentityChanged();
     }
 
     /**
@@ -310,10 +309,8 @@ public final class Transport implements Links, AutoCloseable {
 
     private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
         server.requireSafe();
-        String credential = logins.credential(server);
-        Wire wire = WebSocketWire.dial(
-                web, server, credential.getBytes(StandardCharsets.US_ASCII), () -> logins.refused(server, credential));
-        links.start(wire, true, () -> logins.whyObsolete(server, credential), dialler::connected);
+        ShownToken token = new ShownToken(logins, server, logins.credential(server));
+        links.start(WebSocketWire.dial(web, server, token.bytes(), token::refused), true, token, dialler::connected);
     }
 
     private void dialTcp(String address, Dialler dialler) throws IOException {

@@ -156,6 +156,15 @@ final class WireLink implements Link {
         Thread.ofVirtual().name("ibid-close-" + remoteAddress).start(this::closeInOrder);
     }
 
+    /** Loop. See {@link Handler#renewed}. */
+    void renew(byte[] credential) {
+        if (handler == null) {
+            close("the login was renewed");
+        } else if (!closing) {
+            handler.renewed(credential);
+        }
+    }
+
     /** Ends the connection now, without flushing. Any thread. */
     void cut(String why) {
         if (reason == null) {

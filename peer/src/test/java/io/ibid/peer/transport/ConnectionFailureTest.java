@@ -200,7 +200,10 @@ class ConnectionFailureTest {
     private static String findings(OpenDatabase database) {
         try (Execution rows = database.execute(
                 "SELECT message FROM system:sync_diagnosis", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
-            return rows.rest().stream().map(row -> row.value().toString()).toList().toString();
+            return rows.rest().stream()
+                    .map(row -> row.value().toString())
+                    .toList()
+                    .toString();
         }
     }
 

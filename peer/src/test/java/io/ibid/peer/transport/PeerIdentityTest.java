@@ -304,8 +304,8 @@ class PeerIdentityTest {
             Login login = device.sync().logins().current(service.address);
             return login != null && login.left().toMinutes() > 1;
         });
-        connections.take();
         assertFlows(device, other, "a");
+        assertThat(connections).isEmpty();
     }
 
     /** Everything may be written, and these orders may be read. */

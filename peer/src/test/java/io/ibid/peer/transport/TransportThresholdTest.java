@@ -41,17 +41,17 @@ import java.net.Socket;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -365,9 +365,11 @@ class TransportThresholdTest {
                 LogLines log = new LogLines(ExpirationCall.class.getName())) {
             Logins logins = network.transport.logins();
             ServerAddress server = ServerAddress.parse("http://127.0.0.1:1");
-            new ExpirationCall(logins, server, "Prompt").run(() -> CompletableFuture.completedStage(null), Duration.ZERO);
+            new ExpirationCall(logins, server, "Prompt")
+                    .run(() -> CompletableFuture.completedStage(null), Duration.ZERO);
             new ExpirationCall(logins, server, "Silent").run(CompletableFuture::new, Duration.ZERO);
-            new ExpirationCall(logins, server, "Blocking").run(() -> new LinkedBlockingQueue<CompletionStage<Void>>().take(), Duration.ZERO);
+            new ExpirationCall(logins, server, "Blocking")
+                    .run(() -> new LinkedBlockingQueue<CompletionStage<Void>>().take(), Duration.ZERO);
             log.await("The expiration handler Silent has not completed within 300 ms", 1);
             log.await("The expiration handler Blocking has not completed within 300 ms", 1);
         }

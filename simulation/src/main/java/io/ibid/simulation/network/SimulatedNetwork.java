@@ -240,6 +240,15 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** The process has logged in again. As a transport does, hands its new credential to the sessions of its links. */
+    public void renewed(String address) {
+        for (End end : List.copyOf(ends)) {
+            if (end.local.equals(address) && end.handler != null && !end.closing) {
+                end.handler.renewed(end.process.credential());
+            }
+        }
+    }
+
     /** A frame whose bytes arrive at an even rate between two times. */
     private record Transit(int bytes, long firstUs, long lastUs) {}
 

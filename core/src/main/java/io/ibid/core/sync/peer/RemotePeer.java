@@ -28,6 +28,16 @@ public record RemotePeer(
         return grant.isServer();
     }
 
+    /** The same peer after it has renewed its login. */
+    public RemotePeer with(Grant renewed) {
+        return new RemotePeer(peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream);
+    }
+
+    /** Whether it accepts a new credential within a session. */
+    public boolean supportsRenewal() {
+        return has(Message.Hello.RENEWALS);
+    }
+
     /** Whether it reads compressed frames. */
     public boolean supportsLz4() {
         return has(Message.Hello.LZ4);

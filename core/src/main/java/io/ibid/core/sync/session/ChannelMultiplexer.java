@@ -15,6 +15,7 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.List;
+import java.util.Objects;
 
 /** Connects one session to the side channels, and routes each of their frames by its first byte. Loop only. */
 final class ChannelMultiplexer {
@@ -82,7 +83,7 @@ final class ChannelMultiplexer {
 
         @Override
         public Grant grant() {
-            return peer.grant();
+            return Objects.requireNonNull(session.remote()).grant();
         }
 
         @Override

@@ -39,6 +39,8 @@ final class Handshake {
     /** The wall time in the remote peer's HELLO minus our monotonic time at its arrival; null before. */
     private @Nullable Long remoteClockOffsetMs;
 
+    private boolean wasSkewed;
+
     Handshake(SyncHost host, Link link) {
         this.host = host;
         this.link = link;
@@ -88,6 +90,7 @@ final class Handshake {
                 | Message.Hello.ROUTING
                 | Message.Hello.RECEIPTS
                 | Message.Hello.RESUMES
+                | Message.Hello.RENEWALS
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
@@ -120,16 +123,35 @@ final class Handshake {
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
-                authenticate(hello),
+                authenticate(hello.peerKey(), hello.isServer(), hello.credential()),
                 hello.isServer(),
                 hello.tombstoneTtlHours(),
                 hello.capabilities(),
                 leadsUpstream());
     }
 
-    private Grant authenticate(Message.Hello hello) {
+    /**
+     * Returns the remote peer with its new grant, or null if that needs a new session. The user and the rights must be the same, since both
+     * directions rely on them. The login must be a later one: then no known revocation covers it, and each RENEW costs its sender a login.
+     *
+     * @throws ProtocolException if the credential is unacceptable
+     */
+    @Nullable
+    RemotePeer validate(Message.Renew renew, RemotePeer remote) {
+        Grant before = remote.grant();
+        Grant grant = authenticate(remote.peerKey().bytes(), remote.claimsServer(), renew.credential());
+        boolean isRenewal = grant.issuedAtMs() > before.issuedAtMs()
+                && before.issuedAtMs() > 0
+                && grant.userId().equals(before.userId())
+                && grant.permissions().equals(before.permissions())
+                && grant.metadata().equals(before.metadata())
+                && grant.isServer() == before.isServer();
+        return isRenewal ? remote.with(grant) : null;
+    }
+
+    private Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
         try {
-            return Grant.decode(link.authenticate(hello.peerKey(), hello.isServer(), hello.credential()));
+            return Grant.decode(link.authenticate(peerKey, claimsServer, credential));
         } catch (CredentialRejectedException rejected) {
             throw new ProtocolException(FaultCode.AUTH, rejected.failure());
         } catch (IbidException rejected) {
@@ -152,11 +174,21 @@ final class Handshake {
     void compareClocks(Message.Hello hello, RemotePeer remote) {
         host.progress(remote).observeClock(HybridClock.milliseconds(hello.hlc()));
         long aheadMs = remoteClockAheadMs();
-        if (StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(aheadMs))) {
+        wasSkewed = isSkewed();
+        if (wasSkewed) {
             String skew = "the remote peer's clock is " + Math.abs(aheadMs) / MINUTE_MS + " minutes "
                     + (aheadMs > 0 ? "ahead of" : "behind") + " the local clock; correct the clock that is wrong";
             log.warn("Clock skew with {}: {}", remote.peerKey(), skew);
             host.reportError(remote, skew);
         }
+    }
+
+    /** Whether the local clock was corrected since HELLO. Only a new HELLO tells the remote peer. */
+    boolean isSkewCorrected() {
+        return wasSkewed && !isSkewed();
+    }
+
+    private boolean isSkewed() {
+        return StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.isExceededBy(Math.abs(remoteClockAheadMs()));
     }
 }

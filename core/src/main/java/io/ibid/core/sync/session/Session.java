@@ -29,6 +29,7 @@ import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,6 +44,8 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The least delay before reconnecting to a peer that has rejected our credential or denied the connection. */
     private static final long DENIED_RETRY_MS = 1_000;
+
+    private static final String NEW_LOGIN = "the session restarts with a new login";
 
     private enum Phase implements CheckedPhase<Phase> {
         /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
@@ -86,8 +89,8 @@ public final class Session implements Link.Handler, SessionContext {
 
     private LinkTerms remoteTerms = LinkTerms.NONE;
 
-    /** Set by a valid HELLO, even if the peer is not admitted. */
-    private @Nullable RemotePeer remote;
+    /** Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant. */
+    private volatile @Nullable RemotePeer remote;
 
     /** Set on entering OPEN, and kept after the end for the owner's accounting. */
     private @Nullable Directions directions;
@@ -268,6 +271,7 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Hello m -> onHello(m);
             case Message.Fault m -> onFault(m);
             case Message.Ping m -> onPing(m);
+            case Message.Renew m -> onRenew(m);
             case Message.Subs m -> {
                 keepalive.restartHandshakeTimeout(nowMs());
                 sender().on(m);
@@ -344,6 +348,26 @@ public final class Session implements Link.Handler, SessionContext {
         sideChannels.open(this, peer);
         invalidateStatus();
         host.refreshStatus();
+    }
+
+    @Override
+    public void renewed(byte[] credential) {
+        event(() -> {
+            if (isOpen() && remote != null && remote.supportsRenewal()) {
+                send(new Message.Renew(credential));
+            } else {
+                fail(FaultCode.STOPPING, NEW_LOGIN);
+            }
+        });
+    }
+
+    private void onRenew(Message.Renew renew) {
+        RemotePeer renewed = handshake.validate(renew, Objects.requireNonNull(remote));
+        if (renewed == null) {
+            fail(FaultCode.STOPPING, NEW_LOGIN);
+        } else {
+            remote = renewed;
+        }
     }
 
     private void onPing(Message.Ping ping) {
@@ -461,6 +485,10 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
     private void tick() {
+        if (handshake.isSkewCorrected()) {
+            fail(FaultCode.STOPPING, "the session restarts with a corrected clock");
+            return;
+        }
         boolean isOpen = phase == Phase.OPEN;
         keepalive.stretchTo(in.keepaliveFactor());
         Keepalive.Verdict verdict = keepalive.check(nowMs(), phase != Phase.HANDSHAKE, wasEstablished(), isCrowded());

@@ -178,6 +178,7 @@ public final class FrameReader {
             case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()));
             case STAGED -> ReuseCodec.readStaged(new ByteReader(in.blob()));
             case REUSE -> reuse();
+            case RENEW -> new Message.Renew(in.blob());
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->
                 new Message.Fault(FaultCode.of(in.u8()), text(SyncThreshold.ERROR_TEXT_BYTES.intValue()), unsigned());

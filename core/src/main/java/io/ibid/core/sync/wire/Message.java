@@ -81,6 +81,8 @@ public sealed interface Message {
         public static final long RESUMES = 4096;
         /** Entries may carry a server's signature, which the peer verifies and passes on. A server signs. */
         public static final long SIGNED_VERSIONS = 65_536;
+        /** {@link Renew} is understood. */
+        public static final long RENEWALS = 262_144;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -436,6 +438,16 @@ public sealed interface Message {
 
     /** Receiver: whether lane 0 carries changes (eager, the initial mode) or only their {@linkplain Delta#digest digests} (lazy). */
     record Mode(boolean isLazy) implements Message {}
+
+    /** Both: the credential of a new login, which replaces that of HELLO. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Renew(byte[] credential) implements Message {
+        /** Without the credential, which may be a secret. */
+        @Override
+        public String toString() {
+            return "Renew[" + credential.length + " bytes]";
+        }
+    }
 
     /** Both: a keepalive probe, or its reply with the same payload. */
     record Ping(boolean isReply, long payload) implements Message {}

@@ -23,7 +23,8 @@ enum MessageType {
     REFUSED(129),
     SET_ASIDE(130),
     STAGED(138),
-    REUSE(139);
+    REUSE(139),
+    RENEW(149);
 
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -98,6 +99,7 @@ enum MessageType {
             case Message.SetAside m -> SET_ASIDE;
             case Message.Staged m -> STAGED;
             case Message.Reuse m -> REUSE;
+            case Message.Renew m -> RENEW;
         };
     }
 }

@@ -9,7 +9,7 @@ public enum Cause {
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
     NO_TRANSPORT(
             "Turn on discovery with --lan, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
-    WRONG_CLOCK("Correct the clock that is wrong, then restart sync on that device."),
+    WRONG_CLOCK("Correct the clock that is wrong."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
     LOGIN_REJECTED("Check the provider and the token with which the device logs in (--login, --dev-token)."),

@@ -21,8 +21,14 @@ import org.jspecify.annotations.Nullable;
 /** Explains the connections that fail: those to configured addresses, those to discovered peers, and those that remote peers attempt. */
 final class ConnectionCheck {
     /** Failures that a device which was switched off, a port scanner or a load balancer's probe causes too. */
-    private static final Set<Kind> INCONCLUSIVE =
-            EnumSet.of(Kind.UNKNOWN_HOST, Kind.REFUSED, Kind.NO_RESPONSE, Kind.NOT_A_PEER, Kind.CLOSED, Kind.ABANDONED, Kind.OTHER);
+    private static final Set<Kind> INCONCLUSIVE = EnumSet.of(
+            Kind.UNKNOWN_HOST,
+            Kind.REFUSED,
+            Kind.NO_RESPONSE,
+            Kind.NOT_A_PEER,
+            Kind.CLOSED,
+            Kind.ABANDONED,
+            Kind.OTHER);
 
     private static final ConnectionFailure NO_ROOM =
             new ConnectionFailure(Kind.AT_CAPACITY, "this peer has as many discovered links as it may");
@@ -211,7 +217,8 @@ final class ConnectionCheck {
             case ABANDONED ->
                 new Explanation(
                         unreachable,
-                        "handshakes get no response or are cut off: the host is overloaded, or a firewall or proxy blocks the port" + detail);
+                        "handshakes get no response or are cut off: the host is overloaded, or a firewall or proxy blocks the port"
+                                + detail);
             case OTHER ->
                 new Explanation(
                         isServer ? Cause.SERVER_UNREACHABLE : Cause.CONNECTION_FAILED, "the attempt fails" + detail);

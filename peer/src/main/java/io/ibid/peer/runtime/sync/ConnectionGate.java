@@ -168,6 +168,11 @@ public final class ConnectionGate implements Links {
         }
 
         @Override
+        public void renewed(byte[] credential) {
+            session.renewed(credential);
+        }
+
+        @Override
         public void closed(String reason) {
             answered = true;
             if (patience != null) {

@@ -1,0 +1,40 @@
+package io.ibid.peer.transport;
+
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** The token that a link to a server has shown last. The server ends the link when that token expires. Thread-safe. */
+final class ShownToken implements OpenLinks.Validity {
+    private final Logins logins;
+    private final ServerAddress server;
+    private volatile String token;
+
+    ShownToken(Logins logins, ServerAddress server, String token) {
+        this.logins = logins;
+        this.server = server;
+        this.token = token;
+    }
+
+    byte[] bytes() {
+        return token.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    void refused() {
+        logins.refused(server, token);
+    }
+
+    @Override
+    public @Nullable String whyObsolete() {
+        return null;
+    }
+
+    @Override
+    public synchronized byte @Nullable [] renewal() {
+        Login login = logins.current(server);
+        if (login == null || login.credential().equals(token)) {
+            return null;
+        }
+        token = login.credential();
+        return bytes();
+    }
+}
