@@ -79,6 +79,10 @@ final class StatusCommand implements Callable<Integer> {
                     .put("degradations", array(rowsIfKnown(client, "sync_degradations")))
                     .put("undelivered", array(undelivered(client)))
                     .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
+            if (client.hasSystemCollection("missing_attachments")) {
+                String count = "SELECT COUNT(*) AS missing FROM system:missing_attachments";
+                status.put("missingAttachments", field(client.rows(count).getFirst(), "missing"));
+            }
             Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
             if (mesh != null) {
                 status.put("mesh", mesh);
@@ -145,6 +149,10 @@ final class StatusCommand implements Callable<Integer> {
         printDegradations(out, structs(status.get("degradations")));
         printUndelivered(out, structs(status.get("undelivered")));
         printUnsyncedEvictions(out, structs(status.get("unsyncedEvictions")));
+        if (status.get("missingAttachments") instanceof Value.Int(long missing) && missing > 0) {
+            out.println(Count.of(missing, "attachment") + " whose content is not here (system:missing_attachments)");
+            out.println();
+        }
         if (status.get("mesh") instanceof Value.Struct mesh) {
             new MeshDrawing(mesh).lines(Console.columns(), MESH_LINES).forEach(out::println);
         }

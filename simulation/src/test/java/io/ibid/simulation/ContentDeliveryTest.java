@@ -25,6 +25,7 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
@@ -298,6 +299,68 @@ class ContentDeliveryTest {
         assertThat(fetch.completed).isNull();
         assertThat(scene.photos.flowedBytes(till, neighbour)).isZero();
         assertThat(mayDownload(scene.server, Shops.of("north"), photo)).isTrue();
+    }
+
+    @Test
+    void a_photo_of_the_former_user_holds_back_its_own_commit_and_none_of_the_next_user() {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Shops.of("north"));
+        Content photo = scene.photos.share(till, "north/1", bytes(1_000_000));
+        long ofFirst = Lab.head(till);
+        scene.connect(till, scene.server);
+        scene.lab.run(2_000);
+        scene.logIn(till, "b", Shops.of("north"));
+        scene.lab.run(100);
+        scene.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/2", "note", "plain"));
+        long ofNext = Lab.head(till);
+        scene.runUntil(() -> scene.synced(till) >= ofNext, 3_000);
+        assertThat(database(till).sync().status().isDelivered(ofFirst)).isFalse();
+        assertThat(undelivered(till)).extracting(Undelivered::userId).containsExactly("a");
+
+        scene.awaitDelivery(till, photo);
+        assertThat(database(till).sync().status().isDelivered(ofFirst)).isTrue();
+    }
+
+    @Test
+    void a_photo_that_no_login_may_send_waits_for_its_author_or_goes_when_it_is_given_up() {
+        Scene scene = new Scene();
+        SimulatedPeer till = scene.device(Shops.of("north"));
+        Content kept = scene.photos.share(till, "north/1", bytes(100));
+        Content givenUp = scene.photos.share(till, "north/2", bytes(PHOTO_BYTES));
+        scene.logIn(till, "b", Shops.of("south"));
+        scene.connect(till, scene.server);
+        scene.lab.run(30_000);
+        assertThat(undelivered(till)).hasSize(2).allMatch(work -> work.reason().equals(Undelivered.OTHER_USER));
+        assertThat(scene.photos.frames).isEmpty();
+
+        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("north/2")), "a"));
+        scene.runUntil(() -> !stores(till, givenUp), 1_000);
+        scene.disconnect(till, scene.server);
+        scene.logIn(till, "a", Shops.of("north"));
+        scene.connect(till, scene.server);
+        scene.awaitDelivery(till, kept);
+    }
+
+    @Test
+    void a_content_that_has_outlived_its_document_can_be_given_up() {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        leaveBehind(scene, till, scene.server, "p");
+        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), null));
+        assertThat(undelivered(till)).isEmpty();
+    }
+
+    @Test
+    void a_dropped_token_holds_back_no_commit_of_a_login_that_may_not_learn_of_that() {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Shops.of("north"));
+        leaveBehind(scene, till, scene.server, "north/1");
+        scene.lab.write(scene.server, t -> Lab.delete(t, PHOTOS, "north/1"));
+        scene.logIn(till, "a", Shops.of("south"));
+        scene.connect(till, scene.server);
+        scene.lab.run(3_000);
+        assertThat(scene.synced(till)).isEqualTo(Lab.head(till));
+        assertThat(undelivered(till)).hasSize(1);
     }
 
     @ParameterizedTest

@@ -71,10 +71,7 @@ public final class Attachments implements SideChannel {
 
     /** Must be given every commit. */
     public void onCommit(Commit commit) {
-        if (commit.origin() == null
-                && (commit.evicts() || !commit.newReferences().isEmpty())) {
-            fetches.handover.outgoing.wake();
-        }
+        fetches.handover.onCommit(commit);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.UndeliveredContents;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -86,23 +88,24 @@ final class Custody {
             for (BlobTable.Entry content : page) {
                 last = content.id();
                 if (content.head().isWhole()) {
-                    addEntries(newest, content.id(), DocumentKey::isUserCollection, puts);
+                    addEntries(newest, content.id(), document -> true, puts);
                 }
             }
         } while (ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
         return head.localState(puts);
     }
 
-    /** Adds an entry for each confirmed token of the content in an accepted collection. */
+    /** Adds an entry for each confirmed token of the content in an accepted document. */
     private static void addEntries(
-            Published newest, AttachmentId id, Predicate<String> collections, List<SidePut> puts) {
+            Published newest, AttachmentId id, Predicate<DocumentKey> accepts, List<SidePut> puts) {
         UndeliveredContents entries = new UndeliveredContents(newest.image());
-        References.first(newest.image(), id, collections, document -> {
+        References.first(newest.image(), id, DocumentKey::isUserCollection, document -> {
             Record record = newest.recordOrRetained(document);
             if (record != null
+                    && accepts.test(document)
                     && entries.get(id, document) == null
                     && !ReferenceTrust.isUnconfirmed(newest.image(), id, document)) {
-                puts.addAll(new Entry(id, document, 0, Version.of(record.vv())).puts());
+                puts.addAll(new Entry(id, document, Version.of(record.vv())).puts());
             }
             return false;
         });
@@ -120,8 +123,10 @@ final class Custody {
             boolean isOnServer,
             List<BlobMessage.Offer> offers,
             Consumer<Decided> done) {
-        Predicate<String> passesOn = collection ->
-                !isOnServer && destinations.isExpected(collection) && !destinations.endsAtPeer(collection);
+        Predicate<DocumentKey> passesOn = document -> !isOnServer
+                && destinations.isExpected(document.collection())
+                && !destinations.endsAtPeer(document.collection())
+                && destinations.mayWrite(document);
         List<SidePut> audits =
                 emptyAudits.stream().map(UndeliveredContents::audit).toList();
         writer.submit(
@@ -132,10 +137,8 @@ final class Custody {
                     addEntries(head.newest(), id, passesOn, added);
                     for (BlobMessage.Offer offer : offers) {
                         DocumentKey document = offer.document();
-                        if (offer.isConfirmed()
-                                && passesOn.test(document.collection())
-                                && entries.get(id, document) == null) {
-                            added.addAll(new Entry(id, document, 0, offer.version()).puts());
+                        if (offer.isConfirmed() && passesOn.test(document) && entries.get(id, document) == null) {
+                            added.addAll(new Entry(id, document, offer.version()).puts());
                         }
                     }
                     List<SidePut> puts = new ArrayList<>(rows);
@@ -146,35 +149,50 @@ final class Custody {
                 done);
     }
 
-    /** Removes the entry, unless the token was added again meanwhile. A content that this peer may not read goes with its last entry. */
+    /** Removes the entry of a content that is delivered. */
     void release(Entry entry, Runnable done) {
+        replace(entry, List.of(), () -> {
+            discardIfForbidden(entry.reference());
+            done.run();
+        });
+    }
+
+    /** Keeps the content, and lets its commit count as synced. */
+    void stopWaiting(Entry entry, Runnable done) {
+        replace(entry, new Entry(entry.id(), entry.document(), 0, entry.version(), entry.author()).puts(), done);
+    }
+
+    /** Does nothing if the token was added again meanwhile. */
+    private void replace(Entry entry, List<SidePut> puts, Runnable done) {
         writer.submit(
                 head -> entry.equals(new UndeliveredContents(head.newest().image()).get(entry.id(), entry.document()))
-                        ? head.localState(entry.removals())
+                        ? head.localState(Stream.concat(entry.removals().stream(), puts.stream())
+                                .toList())
                         : Change.NOTHING,
                 decided -> {
                     if (decided instanceof Decided.Failed(Throwable cause)) {
-                        log.warn(
-                                "Recording the delivery of attachment {} failed and will be retried: {}",
-                                entry.id(),
-                                cause.getMessage());
-                    } else if (!destinations.mayRead(entry.document())) {
-                        discard.accept(entry.id());
+                        log.debug("Recording the receipt for attachment {} failed: {}", entry.id(), cause.getMessage());
                     }
-                    done.run();
+                    done.run(); // after a failure, the next round offers the content again
                 });
     }
 
-    /** Whether the content is here only for the delivery of documents that this peer's login may not read. */
+    /** A content that this peer's user may not read goes with its last entry, without the usual grace. */
+    void discardIfForbidden(Reference removed) {
+        try (Published now = published.get()) {
+            if (destinations.mayRead(now, removed.document())) {
+                return;
+            }
+        }
+        discard.accept(removed.id());
+    }
+
+    /** Whether the content is here only for the delivery of documents that this peer's user may not see. */
     boolean hides(AttachmentId id) {
         try (Published now = published.get()) {
-            return References.exist(now.image(), id)
-                    && References.first(
-                                    now.image(),
-                                    id,
-                                    collection -> true,
-                                    document -> destinations.mayRead(document) || now.record(document) != null)
-                            == null;
+            Predicate<DocumentKey> shows = document -> now.record(document) != null
+                    || (destinations.mayRead(now, document) && !now.retained().isOnlyOfOtherUsers(document));
+            return now.isReferenced(id) && References.first(now.image(), id, collection -> true, shows) == null;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.image.SidePut;
@@ -40,6 +41,14 @@ final class Handover {
 
     void auditFolder() {
         custody.audit(FOLDER, fetches.inventory, outgoing::wake);
+    }
+
+    void onCommit(Commit commit) {
+        commit.givenUpContents().forEach(custody::discardIfForbidden);
+        if (commit.origin() == null
+                && (commit.evicts() || !commit.newReferences().isEmpty())) {
+            outgoing.wake();
+        }
     }
 
     void connected(AttachmentPeer peer) {

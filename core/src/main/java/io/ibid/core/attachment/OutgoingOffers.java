@@ -63,7 +63,7 @@ final class OutgoingOffers {
 
     private sealed interface Pending {}
 
-    private record Offered(Entry entry, AttachmentPeer peer) implements Pending {}
+    private record Offered(Entry entry, AttachmentPeer peer, boolean isDue) implements Pending {}
 
     private record Releasing() implements Pending {}
 
@@ -100,11 +100,17 @@ final class OutgoingOffers {
         if (entry == null) {
             return;
         }
-        if (wasSent && isReleasedServer(peer) && !destinations.mayRead(entry.document())) {
+        if (wasSent && isReleasedServer(peer) && !mayRead(entry)) {
             release(entry); // it would answer no WANT of this login
         } else if (!pending.containsKey(entry.reference()) && !ATTACHMENT_PEER_WANTS.isReachedBy(dropped.size())) {
             dropped.put(id, peer);
             proceed();
+        }
+    }
+
+    private boolean mayRead(Entry entry) {
+        try (Published now = published.get()) {
+            return destinations.mayRead(now, entry.document());
         }
     }
 
@@ -142,7 +148,16 @@ final class OutgoingOffers {
             release(offered.entry);
             return;
         }
-        pending.remove(offered.entry.reference());
+        Entry entry = offered.entry;
+        pending.remove(entry.reference());
+        if (offered.isDue
+                && entry.commit() > 0
+                && offered.peer.link().sendsReceipts()
+                && routes.isServer(offered.peer.link())
+                && !destinations.mayWrite(entry.document())) {
+            // The server has no token for it, and does not tell this login why.
+            custody.stopWaiting(entry, this::proceed);
+        }
         if (ATTACHMENT_OFFERS_IN_FLIGHT.isReachedBy(++declinedSincePause) && pause == null) {
             pause();
         }
@@ -253,7 +268,7 @@ final class OutgoingOffers {
             release(entry); // a salvage has dropped the damaged content
             return;
         }
-        pending.put(entry.reference(), new Offered(entry, peer));
+        pending.put(entry.reference(), new Offered(entry, peer, isDue));
         if (peer.link().sendsReceipts()) {
             peer.send(new BlobMessage.Offer(
                     entry.id(),

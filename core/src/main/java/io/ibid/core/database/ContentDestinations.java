@@ -1,9 +1,12 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.Destinations;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -50,14 +53,21 @@ final class ContentDestinations implements Destinations {
         DocumentKey key = entry.document();
         Record record = now.record(key);
         return now.retained().copies(key).isEmpty()
-                && sync.peers().refusedByServers().stream().noneMatch(refused -> refused.contains(key))
                 && (record == null
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
     }
 
     @Override
-    public boolean mayRead(DocumentKey document) {
-        return sync.access().mayReceive(document);
+    public boolean mayRead(Published now, DocumentKey document) {
+        LoginTable.User last = sync.access().login().equals(Login.NONE) ? LoginTable.present(now.image()) : null;
+        return last == null
+                ? sync.access().mayReceive(document)
+                : Permissions.parse(last.permissions()).mayRead(document.collection(), document.id());
+    }
+
+    @Override
+    public boolean mayWrite(DocumentKey document) {
+        return sync.access().login().grant().permissions().mayWrite(document.collection(), document.id());
     }
 
     @Override

@@ -4,13 +4,18 @@ import io.ibid.core.attachment.Attachments;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.image.UndeliveredContents.Entry;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The undelivered contents of attachments, as the status and the waits see them. A server's synced commit stops before the commit that added
@@ -31,9 +36,10 @@ final class ContentWork implements UndeliveredSource {
     public List<Undelivered> list(Published now) {
         UndeliveredContents entries = new UndeliveredContents(now.image());
         List<Undelivered> work = new ArrayList<>();
+        List<LoginTable.User> users = LoginTable.users(now.image());
         for (String collection : entries.collections()) {
             if (sync.deliveries().isExpected(collection)
-                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry))) != null) {
+                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry, users))) != null) {
                 break;
             }
         }
@@ -45,35 +51,46 @@ final class ContentWork implements UndeliveredSource {
         return ChannelThreshold.ATTACHMENT_LISTED_ROWS.isReachedBy(work.size());
     }
 
-    private Undelivered describe(Published now, Entry entry) {
+    /** A content waits for the reason for which its document does. */
+    private Undelivered describe(Published now, Entry entry, List<LoginTable.User> users) {
+        Record record = now.recordOrRetained(entry.document());
+        String reason = isInCopyOfOtherUser(now, entry)
+                ? Undelivered.OTHER_USER
+                : record == null ? null : sync.deliveries().refusal(record);
         BlobTable.Head head = table.head(entry.id());
         return new Undelivered(
                 Undelivered.Kind.CONTENT,
                 entry.document(),
                 entry.id(),
-                now.record(entry.document()) == null,
-                Undelivered.WAITING,
-                null,
+                !References.of(now.record(entry.document())).contains(entry.id()),
+                Objects.requireNonNullElse(reason, Undelivered.WAITING),
+                users.stream().anyMatch(user -> user.id().equals(entry.author())) ? entry.author() : null,
                 head == null ? 0 : head.length());
     }
 
+    private static boolean isInCopyOfOtherUser(Published now, Entry entry) {
+        RetainedDocuments retained = now.retained();
+        return retained.copies(entry.document()).stream()
+                .anyMatch(copy -> copy.user() != retained.presentUser()
+                        && References.of(copy.record()).contains(entry.id()));
+    }
+
+    /** The contents of earlier users hold back only their own commits. */
     @Override
     public long syncedUpTo(Published now, boolean isServer) {
         UndeliveredContents entries = new UndeliveredContents(now.image());
         long synced = Long.MAX_VALUE;
         for (String collection : isServer ? awaitedCollections(entries) : List.<String>of()) {
-            Entry oldest = entries.oldest(collection, 1, this::isOfPresentUser);
+            long since = LoginTable.presentSince(now.image());
+            LoginTable.User user = LoginTable.present(now.image());
+            Entry oldest = entries.oldest(
+                    collection,
+                    1,
+                    entry ->
+                            entry.commit() > since || (user != null && user.id().equals(entry.author())));
             synced = oldest == null ? synced : Math.min(synced, oldest.commit() - 1);
         }
         return synced;
-    }
-
-    private boolean isOfPresentUser(Entry entry) {
-        return sync.access()
-                .login()
-                .grant()
-                .permissions()
-                .mayWrite(entry.document().collection(), entry.document().id());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ibid.core.store;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -36,6 +37,7 @@ public final class Commit implements AutoCloseable {
     private final List<DocumentKey> behindReleasedCopy;
     private final List<DocumentKey> echoes;
     private final List<AttachmentId> newReferences;
+    private final List<Reference> givenUpContents;
 
     Commit(
             long id,
@@ -48,7 +50,8 @@ public final class Commit implements AutoCloseable {
             boolean evicts,
             List<DocumentKey> behindReleasedCopy,
             List<DocumentKey> echoes,
-            List<AttachmentId> newReferences) {
+            List<AttachmentId> newReferences,
+            List<Reference> givenUpContents) {
         this.id = id;
         this.hlc = hlc;
         this.origin = origin;
@@ -60,6 +63,7 @@ public final class Commit implements AutoCloseable {
         this.behindReleasedCopy = behindReleasedCopy;
         this.echoes = echoes;
         this.newReferences = newReferences;
+        this.givenUpContents = givenUpContents;
     }
 
     public long id() {
@@ -163,6 +167,11 @@ public final class Commit implements AutoCloseable {
     /** The attachments that documents have begun to refer to. A list that reaches {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete. */
     public List<AttachmentId> newReferences() {
         return newReferences;
+    }
+
+    /** The tokens whose undelivered contents the application has given up. */
+    public List<Reference> givenUpContents() {
+        return givenUpContents;
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.read.SystemRows;
@@ -279,7 +280,8 @@ public final class Store implements AutoCloseable {
                 applied.evicts(),
                 applied.behindReleasedCopy(),
                 applied.echoes(),
-                applied.newReferences());
+                applied.newReferences(),
+                UndeliveredContents.removedBy(change.sidePuts()));
     }
 
     /** Makes a commit visible to {@link #published}. In the order of commits, once its batch is durable. */

@@ -122,6 +122,10 @@ final class DatabaseMeters implements AutoCloseable {
                 "attachments.bytes",
                 "Size of those attachments.",
                 sample -> sample.attachments().bytes());
+        diskGauge(
+                "attachments.missing",
+                "Attachments that documents refer to and whose content is not here.",
+                sample -> sample.attachments().missing());
         diskGauge("disk.used.bytes", "Size of the database's folder.", DiskSample::folderBytes);
         gauge(
                 "disk.free.bytes",

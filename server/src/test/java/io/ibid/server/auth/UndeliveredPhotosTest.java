@@ -75,6 +75,8 @@ class UndeliveredPhotosTest {
             try (Ditto till = ShopFixture.till(folder, url(server))) {
                 commit = insertOrders(till);
                 rows(till, "EVICT FROM orders WHERE _id.shop = 1");
+                assertThat(rows(till, "SELECT contents, content_bytes FROM system:unsynced_evictions"))
+                        .containsExactly("{\"content_bytes\":3320000,\"contents\":3}");
             }
             try (Ditto till = ShopFixture.till(folder, url(server))) {
                 logIn(till);
@@ -84,6 +86,32 @@ class UndeliveredPhotosTest {
                 await(() ->
                         rows(till, "SELECT * FROM system:unsynced_evictions").isEmpty());
             }
+        }
+    }
+
+    @Test
+    void an_evict_without_retention_discards_the_photos_and_the_server_names_those_that_it_lacks() throws IOException {
+        try (FakeProvider provider = new FakeProvider();
+                RealServer server = ShopFixture.server(folder, provider);
+                Ditto till = ShopFixture.till(folder, url(server))) {
+            insertOrders(till);
+            rows(
+                    server,
+                    "INSERT INTO orders DOCUMENTS ("
+                            + rows(till, "SELECT * FROM orders").getFirst() + ")");
+            rows(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 0");
+            rows(till, "EVICT FROM orders WHERE _id.shop = 1");
+            assertThat(rows(till, "SELECT * FROM system:undelivered")).isEmpty();
+
+            assertThat(rows(server, "SELECT documents FROM system:missing_attachments"))
+                    .singleElement()
+                    .asString()
+                    .contains("\"collection\":\"orders\"", "\"shop\":1");
+            server.database.sync().start(List.of(), List.of());
+            assertThat(rows(server, "SELECT cause FROM system:sync_diagnosis").toString())
+                    .contains("attachments_missing");
+            assertThat(server.send("GET", "/metrics", RealServer.KEY, null).body())
+                    .contains("ibid_server_attachments_missing{database=\"demo\"} 1");
         }
     }
 

@@ -8,12 +8,14 @@ import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Copy;
 import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RetainedKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +65,9 @@ final class RetainedWriter {
         Record now = Record.read(base.names(), base.ablation(), stored, key, value);
         replace(key, List.of(user), new Copy(user, now));
         ReferenceTrust.retain(base, batch, now);
-        new UndeliveredContents(base).write(batch, commit, base.record(key), now, true);
+        Set<AttachmentId> known = RetainedDocuments.references(before.copies(key));
+        known.addAll(References.of(base.record(key)));
+        new UndeliveredContents(base).write(batch, commit, known, now, true);
     }
 
     /** Drops the copies of these users, and returns them. */

@@ -130,7 +130,8 @@ final class TableWriter {
         indexes.write(key.collection(), id, before, pending);
         feeds.write(collection, key, before, pending);
         references(collection, key, before, after.mayHaveTokens() ? pending : null);
-        new UndeliveredContents(base).write(batch, stub == null ? 0 : commit, before, pending, after.mayHaveTokens());
+        new UndeliveredContents(base)
+                .write(batch, stub == null ? 0 : commit, References.of(before), pending, after.mayHaveTokens());
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
         settleEviction(collection, id, before, stub, vv);

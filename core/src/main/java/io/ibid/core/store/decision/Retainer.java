@@ -93,6 +93,11 @@ final class Retainer {
         return copy;
     }
 
+    /** Whether undelivered attachment contents outlive the eviction of their documents. */
+    boolean keepsContents(String collection) {
+        return retention.documentsMax() > 0 && retention.delivery().isExpected(collection);
+    }
+
     private boolean isUndelivered(Pending pending) {
         return pending.isChanged()
                 ? retention.delivery().isExpected(pending.key.collection())

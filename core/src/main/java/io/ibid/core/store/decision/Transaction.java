@@ -32,6 +32,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.Suspension;
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
@@ -278,6 +279,9 @@ public final class Transaction implements Target {
             return false;
         }
         Document copy = retainer.copyOf(pending, record);
+        if (!retainer.keepsContents(collection) && !References.of(pending.base).isEmpty()) {
+            sidePuts.addAll(retainer.contentRemovals(pending.key, retainer.presentUser()));
+        }
         if (copy != null && retainer.isRefused(pending)) {
             sidePuts.add(retainer.suspension(
                     pending.key, pending.isChanged() ? head.commitId() + 1 : record.commit(), false));
@@ -494,7 +498,8 @@ public final class Transaction implements Target {
     /** What was decided: {@link Change#NOTHING} when nothing was written. The transaction is over. */
     public Change seal() {
         Iterable<Change.DocumentChange> documents = sealDocuments();
-        if (!documents.iterator().hasNext()) {
+        if (!documents.iterator().hasNext()
+                && UndeliveredContents.removedBy(sidePuts).isEmpty()) {
             return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
         }
         return commit(documents);

@@ -57,7 +57,7 @@ public final class ReferenceTrust {
         return found;
     }
 
-    /** The reference that a mark's key names. */
+    /** The reference that the key of a mark, or of an undelivered content, names. */
     public static Reference referenceOf(byte[] key) {
         return Corruption.read(key, () -> {
             ByteReader in = Keys.reader(key).skip(1 + AttachmentId.LENGTH);

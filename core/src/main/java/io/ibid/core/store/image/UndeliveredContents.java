@@ -62,8 +62,14 @@ public final class UndeliveredContents {
      *
      * @param commit the local commit that added the token, which is not synced until the content is; 0 if no commit waits for it
      * @param version a version of the document that has the token
+     * @param author the user who was logged in at that commit; empty for none
      */
-    public record Entry(AttachmentId id, DocumentKey document, long commit, Version version) {
+    public record Entry(AttachmentId id, DocumentKey document, long commit, Version version, String author) {
+        /** An entry for which no commit waits. */
+        public Entry(AttachmentId id, DocumentKey document, Version version) {
+            this(id, document, 0, version, "");
+        }
+
         public Reference reference() {
             return new Reference(id, document);
         }
@@ -88,7 +94,7 @@ public final class UndeliveredContents {
                     .text(document.collection())
                     .blob(document.id().bytes())
                     .varint(commit);
-            return version.write(out);
+            return version.write(out).text(author);
         }
 
         /** Reads a stored value behind its commit. */
@@ -97,7 +103,8 @@ public final class UndeliveredContents {
                     AttachmentId.of(in.bytes(AttachmentId.LENGTH)),
                     new DocumentKey(in.text(), DocumentId.ofBytes(in.blob())),
                     in.varint(),
-                    Version.read(in));
+                    Version.read(in),
+                    in.text());
             in.expectEnd();
             return entry;
         }
@@ -195,10 +202,10 @@ public final class UndeliveredContents {
      * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its content is here.
      *
      * @param localCommit 0 for a version from a remote peer
+     * @param old the contents that the document has referred to until now
      * @param mayHaveTokens false if the new version certainly has none
      */
-    public void write(Batch batch, long localCommit, @Nullable Record before, Record after, boolean mayHaveTokens) {
-        Set<AttachmentId> old = References.of(before);
+    public void write(Batch batch, long localCommit, Set<AttachmentId> old, Record after, boolean mayHaveTokens) {
         for (AttachmentId id : old) {
             Entry entry = get(id, after.key());
             if (entry != null && entry.version.isDroppedBy(after, id)) {
@@ -210,10 +217,15 @@ public final class UndeliveredContents {
                 && DocumentKey.isUserCollection(after.key().collection())) {
             for (AttachmentId id : References.of(after)) {
                 if (!old.contains(id) && BlobTable.isWhole(image.snapshot(), id)) {
-                    add(batch, new Entry(id, after.key(), localCommit, Version.of(after.vv())));
+                    add(batch, new Entry(id, after.key(), localCommit, Version.of(after.vv()), author()));
                 }
             }
         }
+    }
+
+    private String author() {
+        LoginTable.User user = LoginTable.present(image);
+        return user != null && user.loggedOutAt() == LoginTable.LOGGED_IN ? user.id() : "";
     }
 
     /** An entry that an evicted version has left keeps its commit, which still waits for the content. */
@@ -221,7 +233,7 @@ public final class UndeliveredContents {
         Entry earlier = get(added.id, added.document);
         Entry entry = added;
         if (earlier != null && earlier.commit > 0) {
-            entry = new Entry(added.id, added.document, earlier.commit, added.version);
+            entry = new Entry(added.id, added.document, earlier.commit, added.version, earlier.author);
         } else if (earlier != null) {
             batch.remove(earlier.commitKey());
         }
@@ -229,9 +241,14 @@ public final class UndeliveredContents {
         entry.keys().forEach(key -> batch.put(key, value));
     }
 
-    /** Gives up the contents of a document. */
-    public List<SidePut> removals(DocumentKey document) {
-        return of(document).stream().flatMap(entry -> entry.removals().stream()).toList();
+    /** The tokens whose entries these side puts remove. */
+    public static List<Reference> removedBy(List<SidePut> puts) {
+        return puts.stream()
+                .filter(put -> put.value() == null
+                        && put.key()[0] == Keys.ATTACHMENTS
+                        && put.key()[1] == Keys.UNDELIVERED_BY_CONTENT)
+                .map(put -> ReferenceTrust.referenceOf(put.key()))
+                .toList();
     }
 
     // ---- audits

@@ -84,6 +84,7 @@ public final class SyncDiagnosis implements SystemCollection {
                             DiscoveryCheck.findings(facts),
                             DataCheck.findings(facts),
                             UndeliveredCheck.findings(database, snapshot),
+                            AttachmentCheck.findings(database, isServer),
                             ScopeCheck.findings(facts, history),
                             RelayCheck.findings(facts, history))
                     .flatMap(List::stream)
