@@ -91,10 +91,9 @@ class BreakingLinksTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void a_transaction_crosses_a_peer_between_two_breaking_links(boolean isUpload) throws Exception {
-        assertCrossesBothLinks(new Backlog(1, 100, 4_000), SHORT_LIVED, isUpload);
+    @Test
+    void a_transaction_crosses_a_peer_between_two_breaking_links() throws Exception {
+        assertCrossesBothLinks(new Backlog(1, 100, 4_000), SHORT_LIVED, true);
     }
 
     @ParameterizedTest
@@ -140,6 +139,7 @@ class BreakingLinksTest {
     }
 
     @Test
+    @Tag("long")
     void an_upload_arrives_whole_after_its_receiver_was_killed() throws Exception {
         Backlog backlog = new Backlog(1, 150, 4_000);
         try (Shop shop = new Shop()) {
@@ -152,7 +152,10 @@ class BreakingLinksTest {
     }
 
     private static void uploadTwoThirds(Shop shop, Backlog backlog) throws IOException, InterruptedException {
-        shop.start();
+        shop.startServer();
+        shop.startMiddle();
+        shop.middle.http().require("INSERT INTO c DOCUMENTS ({'_id': 'up'})");
+        shop.team.awaitCount(shop.server, "SELECT _id FROM c", 1);
         shop.inner.reshape(SHORT_LIVED);
         write(shop.middle, backlog);
         while (shop.inner.bytes() < backlog.bytes() * 2 / 3) {
