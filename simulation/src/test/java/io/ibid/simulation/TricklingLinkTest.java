@@ -86,6 +86,45 @@ class TricklingLinkTest extends SessionScene {
         assertThat(Lab.knows(device, "cars", "large")).isTrue();
     }
 
+    /** Each change is sent only after the ACK of the one before, which travels behind the upload. */
+    @Test
+    void a_large_upload_does_not_hold_back_the_other_direction() {
+        prepare(LinkProfile.WEBSOCKET, 2_500);
+        lab.start(server, List.of());
+        lab.write(server, t -> Lab.insert(t, "cars", "first", "x", 0));
+        device.start(List.of(route.address()), List.of(CARS));
+        lab.run(5_000);
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "x", 0));
+        lab.run(5_000);
+        lab.sent.clear();
+
+        lab.write(device, t -> Lab.insert(t, "cars", "large", "text", "x".repeat(500_000)));
+        lab.run(20_000);
+        for (String id : List.of("a", "b", "c")) {
+            lab.write(server, t -> Lab.insert(t, "cars", id, "x", 0));
+            lab.run(5_000);
+            assertThat(Lab.knows(device, "cars", id)).as(id).isTrue();
+        }
+        assertThat(Lab.knows(server, "cars", "large")).isFalse();
+        assertThat(lab.sent).as("what a released peer can receive").allMatch(frame -> frame.bytes() < 8_500);
+    }
+
+    @Test
+    void a_large_change_overtakes_a_backfill() {
+        prepare(LinkProfile.WEBSOCKET, 20_000);
+        start(CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "first", "x", 0));
+        lab.write(server, t -> Lab.insert(t, "books", "long", "text", "x".repeat(400_000)));
+        lab.run(2_000);
+        lab.subscribe(device, "SELECT * FROM books");
+        lab.run(2_000);
+
+        insertFortyKilobytes(server, "down");
+        lab.run(3_000);
+        assertThat(Lab.knows(device, "cars", "down19")).isTrue();
+        assertThat(Lab.knows(device, "books", "long")).isFalse();
+    }
+
     @Test
     void a_link_that_dies_inside_a_frame_is_noticed_within_the_keepalive_timeout() {
         prepare(LinkProfile.LAN, 1_000);

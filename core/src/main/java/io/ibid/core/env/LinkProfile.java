@@ -6,20 +6,22 @@ package io.ibid.core.env;
  */
 public enum LinkProfile {
     /** TCP, with or without TLS. */
-    LAN(Integer.MAX_VALUE, Long.MAX_VALUE, 0, 100),
-    /** A WebSocket, which often leads through proxies or the internet. */
-    WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE, 0, 100),
+    LAN(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 0, 100),
+    /** A WebSocket, which often leads through proxies or the internet. A proxy's TLS records hide the progress of a large frame. */
+    WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE, 4 << 10, 0, 100),
     /** A radio or a serial line of some 20 kB/s, which may stall for seconds. */
-    BLUETOOTH_LE(512, 64 << 10, 100, 250);
+    BLUETOOTH_LE(512, 64 << 10, 16 << 10, 100, 250);
 
     private final int frameBytes;
     private final long creditBytes;
+    private final long unpacedBytes;
     private final long batchWindowMs;
     private final int keepalivePercent;
 
-    LinkProfile(int frameBytes, long creditBytes, long batchWindowMs, int keepalivePercent) {
+    LinkProfile(int frameBytes, long creditBytes, long unpacedBytes, long batchWindowMs, int keepalivePercent) {
         this.frameBytes = frameBytes;
         this.creditBytes = creditBytes;
+        this.unpacedBytes = unpacedBytes;
         this.batchWindowMs = batchWindowMs;
         this.keepalivePercent = keepalivePercent;
     }
@@ -37,6 +39,11 @@ public enum LinkProfile {
     /** How far a sender may be ahead of what its receiver has staged. The settings of sync may allow less. */
     public long creditBytes() {
         return creditBytes;
+    }
+
+    /** The most bytes of a unit that leave at once, whatever the speed of the link. The rest is paced. */
+    public long unpacedBytes() {
+        return unpacedBytes;
     }
 
     /** How long changes are batched while the previous unit is unanswered. The settings of sync may ask for longer. */

@@ -108,6 +108,8 @@ public enum SyncThreshold implements Threshold {
 
     /** The bytes queued on a link above which the sender stops reading documents. */
     LINK_QUEUE_BYTES(Range.tunable(256 << 10, 200, 4_000)),
+    /** The bytes of a unit that the live lane sends without pacing. A link's profile may allow fewer. */
+    UNPACED_BYTES(Range.tunable(64 << 10, 1, 2_000)),
     /** The queueing delay that backfills and attachments may cause; on a link with a longer round trip, that round trip. */
     PACING_DELAY_MS(Range.tunable(20, 1, 8)),
     /** The age from which the round trip of an empty link is measured again. */

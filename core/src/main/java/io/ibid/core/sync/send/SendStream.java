@@ -12,6 +12,7 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -302,11 +303,20 @@ final class SendStream {
 
     /** The most bytes of the next CHUNK. */
     private long allowance() {
-        return isPaced() ? Math.min(credit(), context.session().bulkAllowance()) : credit();
+        SessionContext session = context.session();
+        if (isPaced()) {
+            return Math.min(credit(), isLive() ? session.liveAllowance() : session.bulkAllowance());
+        }
+        return Math.min(credit(), unpacedBytes() - bytesSinceCut);
     }
 
     private boolean isPaced() {
-        return !isLive() || isCatchingUp;
+        return !isLive() || isCatchingUp || SyncThreshold.UNPACED_BYTES.observe(bytesSinceCut >= unpacedBytes());
+    }
+
+    private long unpacedBytes() {
+        return Math.min(
+                SyncThreshold.UNPACED_BYTES.value(), context.session().profile().unpacedBytes());
     }
 
     boolean isFlushed() {
@@ -346,6 +356,7 @@ final class SendStream {
     private void sendChunk(Published snapshot) {
         int length = (int) Math.min(Math.min(buffer.sendableBytes(), chunkBytes), allowance());
         long end = buffer.start() + length;
+        boolean isPaced = isPaced();
         sentBytes += length;
         bytesSinceCut += length;
         context.statistics().countSentBytes(length);
@@ -354,7 +365,7 @@ final class SendStream {
         context.session()
                 .send(new Message.Chunk(
                         number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
-        if (isPaced()) {
+        if (isPaced) {
             context.session().onBulkSent(length);
         }
     }

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paces the bulk data of one link, which is backfills and attachments, so that a live change never waits long behind it. Loop only.
+ * Paces the bulk data of one link, which is backfills, attachments and large units of the live lane, so that a small change or an ACK never
+ * waits long behind it. Loop only.
  *
  * <p>The link's own queue says little, because socket buffers, proxies and radios hide seconds of data. So the pacer keeps a congestion
  * window from end to end. It follows bulk data with PINGs, called probes. The response to a probe shows that the data before it has arrived,
@@ -23,6 +24,12 @@ final class Pacer {
 
     /** About one TCP segment. Smaller pieces would spend more than 3% on their headers. */
     private static final int MIN_PIECE_BYTES = 1_440;
+
+    /**
+     * The live lane may have so many windows in flight. It then finds room while other data fills the window, and a late response does not
+     * leave the link idle. No change can overtake it, so a shorter queue would gain little.
+     */
+    private static final int LIVE_WINDOWS = 4;
 
     private static final int PROBES_PER_WINDOW = 4;
     private static final long MAX_PROBE_DISTANCE_BYTES = 256 << 10;
@@ -84,7 +91,16 @@ final class Pacer {
 
     /** The most bytes that the next piece of bulk data may have; 0 if it must wait. */
     int allowance() {
-        long room = windowBytes - (sentBytes - arrivedBytes);
+        return allowanceWithin(windowBytes);
+    }
+
+    /** As {@link #allowance}, for the live lane. */
+    int liveAllowance() {
+        return allowanceWithin(phase == Phase.PACING ? LIVE_WINDOWS * windowBytes : windowBytes);
+    }
+
+    private int allowanceWithin(long limitBytes) {
+        long room = limitBytes - (sentBytes - arrivedBytes);
         if (phase == Phase.DRAINING || room <= 0) {
             return 0;
         }
@@ -121,7 +137,7 @@ final class Pacer {
         }
         probeIfDue();
         probe.onResponse().run();
-        return allowance() > 0;
+        return liveAllowance() > 0;
     }
 
     /** The link has carried so many bytes in one round trip. The window becomes what it carries in a round trip with the target delay. */

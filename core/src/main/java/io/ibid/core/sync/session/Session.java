@@ -455,6 +455,11 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     @Override
+    public int liveAllowance() {
+        return Math.min(pacer.liveAllowance(), profile().frameBytes());
+    }
+
+    @Override
     public void onBulkSent(int bytes) {
         pacer.onSent(bytes);
     }

@@ -31,6 +31,9 @@ public interface SessionContext {
     /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is room. */
     int bulkAllowance();
 
+    /** As {@link #bulkAllowance}, for a large unit of the live lane, which goes first. */
+    int liveAllowance();
+
     /** Counts a piece that was sent against {@link #bulkAllowance}. */
     void onBulkSent(int bytes);
 
