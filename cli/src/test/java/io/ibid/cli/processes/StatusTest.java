@@ -153,7 +153,8 @@ class StatusTest {
             assertThat(team.command(peer, "status"))
                     .contains("1 peer\n", "1 sync degradation ")
                     .containsPattern("ws://127.0.0.1:\\d+/_ditto +Not Connected +" + refusal)
-                    .containsPattern("cars +wide +outgoing +pk\\S+ +documentTooBig");
+                    .containsPattern("cars +wide +outgoing +pk\\S+ +documentTooBig")
+                    .containsPattern("cars +change +visible +\\w+ +1 ");
             assertThat(peer.log()).containsOnlyOnce(refusal).contains("no --subscribe");
             assertThat(server.log()).containsOnlyOnce("the token does not match the server's --dev-token");
         }

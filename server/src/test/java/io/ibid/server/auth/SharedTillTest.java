@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,9 @@ final class SharedTillTest {
 
     @Test
     void an_eviction_by_id_gives_up_refused_changes_and_one_by_a_condition_keeps_them() {
+        AtomicInteger observed = new AtomicInteger();
+        till.store.registerObserver(
+                "SELECT * FROM menu", result -> observed.set(result.getItems().size()));
         rows(till, "DELETE FROM menu WHERE _id = 'pie'");
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         CompletableFuture<Void> later = order("north");
@@ -135,6 +139,7 @@ final class SharedTillTest {
 
         rows(till, "EVICT FROM menu WHERE _id IN ('soup', 'tea')");
         later.join();
+        await(() -> observed.get() == 2);
 
         assertThat(undelivered()).isEmpty();
         assertThat(rows(till, "SELECT * FROM system:sync_degradations")).isEmpty();

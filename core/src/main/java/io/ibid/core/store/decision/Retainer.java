@@ -168,6 +168,9 @@ final class Retainer {
 
     /** @param isChanged whether the transaction also writes or evicts the document */
     List<Change.DocumentChange> releases(Predicate<DocumentKey> isChanged) {
+        if (givenUp.isEmpty()) {
+            return List.of();
+        }
         SortedMap<DocumentKey, List<Integer>> users = new TreeMap<>();
         givenUp.forEach(copy ->
                 users.computeIfAbsent(copy.key(), first -> new ArrayList<>()).add(copy.user()));

@@ -13,6 +13,7 @@ import { runOn, whyUnreachable } from './remote.js';
 
 const POLL_MS = 2000;
 const MOST_DEGRADATIONS = 200;
+const HELD_BACK = `SELECT * FROM system:undelivered WHERE reason != 'waiting' OR state = 'hidden' LIMIT ${MOST_DEGRADATIONS}`;
 
 /** The parts of a database's folder: their title, their key in system:system_info, and their name in a report. */
 const FOLDERS = [
@@ -35,6 +36,12 @@ async function observe(node, signal) {
   return { report, access, degradations, findings };
 }
 
+/** A device names its undelivered work only to a server, since a sync scope may withhold it from peers. */
+function noneIfDenied(error) {
+  if (error.cause === 'query/permission-denied') return [];
+  throw error;
+}
+
 /** One query after the other, since a server runs few at a time. */
 async function ask(node, signal) {
   const rows = async (statement) => (await runOn(node, statement, signal)).items.map(asObject);
@@ -44,7 +51,7 @@ async function ask(node, signal) {
   const known = new Set((await rows("SELECT name FROM system:all_collections WHERE datasource = 'system'")).map(({ name }) => name));
   const findings = known.has('sync_diagnosis') ? await rows('SELECT * FROM system:sync_diagnosis') : [];
   const access = known.has('peer_access') ? await rows('SELECT * FROM system:peer_access WHERE is_local') : [];
-  const undelivered = known.has('undelivered') ? await rows(`SELECT * FROM system:undelivered LIMIT ${MOST_DEGRADATIONS}`) : [];
+  const undelivered = known.has('undelivered') ? await rows(HELD_BACK).catch(noneIfDenied) : [];
   return { info, degradations, undelivered, findings, access: access[0], at: Date.now() };
 }
 

@@ -62,7 +62,7 @@ export function NotSyncing({ mesh, node, degradations, undelivered }) {
   return html`
     <${Card} title="Not syncing" flush>
       ${degradations.length > 0 && html`<${Table} class="device-degradations" label="Documents that do not sync" columns=${columns} rows=${degradations} />`}
-      ${undelivered.length > 0 && html`<${Table} class="device-undelivered" label="Undelivered work" columns=${UNDELIVERED} rows=${undelivered} />`}
+      ${undelivered.length > 0 && html`<${Table} class="device-degradations" label="Undelivered work" columns=${UNDELIVERED} rows=${undelivered} />`}
       ${(counts.length > 0 || degradations.length + undelivered.length === 0) &&
       html`
         <div class="card-body">

@@ -17,6 +17,6 @@ export async function runOn(node, statement, signal) {
   const body = { statement: `SYNC CONTEXT (PEERS WHERE peerKeyString = :peerKey)\n${statement}`, args: { peerKey: node.peerKey } };
   const [answer] = (await request('api/v5/sync/remote_execute', { body, signal, isRead: true })).result;
   if (!answer) throw new Error(`${node.name} cannot be reached by a remote query now.`);
-  if (answer.error.code) throw new Error(answer.error.description);
+  if (answer.error.code) throw new Error(answer.error.description, { cause: answer.error.code });
   return answer;
 }
