@@ -254,6 +254,40 @@ class ReadOnlyRelayTest {
         assertThat(Shops.notSynced(gateway)).isEmpty();
     }
 
+    @Test
+    void a_catalogue_passes_a_gateway_over_slow_links_that_keep_breaking() {
+        Shops slow = new Shops(Lab.slow(20_000));
+        slow.lab.write(
+                slow.server, t -> IntStream.range(0, 400).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i)));
+        SimulatedPeer last = slow.server;
+        for (int hop = 0; hop < 2; hop++) {
+            SimulatedPeer device = slow.lab.peer(false);
+            slow.logIn(device, TILL);
+            slow.lab.start(device, List.of(last), QUERIES);
+            last = device;
+        }
+        SimulatedPeer gateway = slow.lab.peers.get(1);
+        int breaks = 0;
+        for (; breaks < 40 && !price(last, "item399").equals("399"); breaks++) {
+            slow.lab.run(2_000);
+            Lab.process(gateway).database().sync().stop();
+            Lab.process(gateway).database().sync().start();
+        }
+        assertThat(breaks).isBetween(4, 39);
+        assertThat(Shops.notSynced(gateway)).isEmpty();
+    }
+
+    @Test
+    void nothing_is_withheld_from_a_peer_that_shows_no_login() {
+        SimulatedPeer gateway = till();
+        SimulatedPeer keyed = lab.peer(false);
+        lab.start(keyed, List.of(gateway), QUERIES);
+        lab.recordFrames();
+        setPrice(manager(gateway), "tea", 2);
+        lab.run(2_000);
+        assertThat(entries(gateway, keyed)).isNotEmpty();
+    }
+
     // ---- versions that a device holds without a signature
 
     @Test
@@ -366,6 +400,13 @@ class ReadOnlyRelayTest {
                 .containsExactly("2", "1", "nothing");
         assertThat(Shops.notSynced(gateway)).isNotEmpty().containsOnly("tea permissionDenied");
         assertIdle();
+
+        lab.write(gateway, t -> Lab.giveUpRefused(t, MENU, "tea"));
+        lab.run(2_000);
+        assertThat(Shops.notSynced(gateway)).isEmpty();
+        SimulatedPeer later = till(gateway);
+        lab.run(2_000);
+        assertThat(List.of(price(gateway, "tea"), price(later, "tea"))).containsOnly("2");
     }
 
     /** Returns a till at which the entries of the gateway arrive changed. */

@@ -10,19 +10,18 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** An identity provider on loopback that gives everybody all rights, for a fixed time. */
-final class LoginWebhook implements AutoCloseable {
-    static final String PROVIDER = "staff";
+/** An identity provider on loopback that gives everybody all rights for a fixed time. The token {@link #READER} may only read. */
+public final class LoginWebhook implements AutoCloseable {
+    public static final String PROVIDER = "staff";
+    public static final String READER = "reader";
 
     private final HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-    LoginWebhook(Duration lifetime) throws IOException {
-        byte[] response = """
-                {"authenticated": true, "userID": "ann", "expirationSeconds": %d, "permissions": {
-                 "read": {"everything": true, "queriesByCollection": {}},
-                 "write": {"everything": true, "queriesByCollection": {}}}}""".formatted(lifetime.toSeconds()).getBytes(StandardCharsets.UTF_8);
+    public LoginWebhook(Duration lifetime) throws IOException {
         http.createContext("/", exchange -> {
             try (exchange) {
+                String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                byte[] response = response(lifetime, !request.contains('"' + READER + '"'));
                 exchange.sendResponseHeaders(200, response.length);
                 exchange.getResponseBody().write(response);
             }
@@ -30,7 +29,14 @@ final class LoginWebhook implements AutoCloseable {
         http.start();
     }
 
-    WebhookProvider provider() {
+    private static byte[] response(Duration lifetime, boolean mayWrite) {
+        return """
+                {"authenticated": true, "userID": "ann", "expirationSeconds": %d, "permissions": {
+                 "read": {"everything": true, "queriesByCollection": {}},
+                 "write": {"everything": %b, "queriesByCollection": {}}}}""".formatted(lifetime.toSeconds(), mayWrite).getBytes(StandardCharsets.UTF_8);
+    }
+
+    public WebhookProvider provider() {
         String url = "http://127.0.0.1:" + http.getAddress().getPort();
         return new WebhookProvider(PROVIDER, url, new WebhookSigner(List.of()), Duration.ofSeconds(10));
     }

@@ -18,6 +18,7 @@ public final class WireBenchmarks {
                 new EqualSetsBenchmark("wire/equal-sets", 100_000, 0),
                 new EqualSetsBenchmark("wire/differences", 20_000, 100),
                 new MeshBenchmark("wire/mesh", 20, 50),
+                new SignedBenchmark("wire/signed", 20_000),
                 new MetadataBenchmark("wire/metadata", 10_000),
                 new GrowthBenchmark("wire/growth", 1_000, 100),
                 new IdleBenchmark("wire/idle-session", 60));

@@ -32,6 +32,7 @@ class WireBenchmarksTest {
                         "wire/equal-sets",
                         "wire/differences",
                         "wire/mesh",
+                        "wire/signed",
                         "wire/metadata",
                         "wire/growth",
                         "wire/idle-session");
@@ -61,6 +62,14 @@ class WireBenchmarksTest {
         assertThat(lines).extracting(Measurement::unit).containsExactly("docs/s", "B");
         assertThat(lines).allSatisfy(line -> assertThat(line.value()).isPositive());
         assertThat(value(new EqualSetsBenchmark("wire/test", 500, 20))).isGreaterThan(20);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_signed_catalogue_is_timed_on_each_hop_and_takes_more_bytes() throws Exception {
+        List<Measurement> lines = new SignedBenchmark("wire/test", 500).run(settings());
+        assertThat(lines).extracting(Measurement::unit).containsExactly("us/doc", "us/doc", "us/doc", "B/doc");
+        assertThat(lines.getLast().ratio()).isGreaterThan(1.5);
     }
 
     @Test

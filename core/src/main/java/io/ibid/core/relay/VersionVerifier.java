@@ -10,16 +10,17 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import java.math.BigInteger;
 import java.security.MessageDigest;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 
-/** Verifies the signatures on versions, once for each batch. Confined to the holder of the write lock. */
+/** Verifies the signatures on versions, once for each batch. Any thread. */
 public final class VersionVerifier {
     private final String databaseId;
     private final Signatures signatures;
 
-    /** Hashes of authority, message and signature. The least recently used comes first. */
-    private final LinkedHashSet<BigInteger> verified = new LinkedHashSet<>();
+    /** Hashes of authority, message and signature. */
+    private final Set<BigInteger> verified = new ConcurrentSkipListSet<>();
 
     public VersionVerifier(String databaseId, Signatures signatures) {
         this.databaseId = databaseId;
@@ -42,13 +43,16 @@ public final class VersionVerifier {
         digest.update(authority.bytes());
         digest.update(claim.message());
         BigInteger batch = new BigInteger(digest.digest(claim.signature()));
-        if (!verified.contains(batch) && !signatures.isSigned(authority, claim.message(), claim.signature())) {
+        if (verified.contains(batch)) {
+            return true;
+        }
+        if (!signatures.isSigned(authority, claim.message(), claim.signature())) {
             return false;
         }
-        verified.addLast(batch);
-        if (RelayThreshold.CACHED_VERIFIED_BATCHES.isExceededBy(verified.size())) {
-            verified.removeFirst();
+        if (RelayThreshold.CACHED_VERIFIED_BATCHES.isReachedBy(verified.size())) {
+            verified.clear();
         }
+        verified.add(batch);
         return true;
     }
 }

@@ -92,14 +92,16 @@ final class ShopFixture {
 
     /** Lets Ann read everything, and write these collections. */
     static FakeProvider provider(String... writable) throws IOException {
-        String rules = "'" + String.join("':['true'],'", writable) + "':['true']";
         FakeProvider provider = new FakeProvider();
-        provider.replies(
-                200,
-                "{'authenticated':true,'userID':'ann','expirationSeconds':2147483647,'permissions':{"
-                        + "'read':{'everything':true,'queriesByCollection':{}},"
-                        + "'write':{'everything':false,'queriesByCollection':{" + rules + "}}}}");
+        provider.replies(200, grant(writable));
         return provider;
+    }
+
+    static String grant(String... writable) {
+        String rules = "'" + String.join("':['true'],'", writable) + "':['true']";
+        return "{'authenticated':true,'userID':'ann','expirationSeconds':2147483647,'permissions':{"
+                + "'read':{'everything':true,'queriesByCollection':{}},"
+                + "'write':{'everything':false,'queriesByCollection':{" + rules + "}}}}";
     }
 
     static RealServer server(Path folder, FakeProvider provider) {

@@ -7,6 +7,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,6 +26,7 @@ final class FlowControl {
     private final UnitApplier unit;
     private final ReusableSegments reusable;
     private final StagingQuota quota;
+    private final EarlyVerification verification;
 
     /** Since when the live lane has taken space of a full quota without a CUT, on the monotonic clock. */
     private long hoggingSinceMs = NOT_HOGGING;
@@ -38,6 +40,13 @@ final class FlowControl {
         this.lanes = lanes;
         this.unit = unit;
         this.quota = context.registry().staging().quota();
+        this.verification = new EarlyVerification(context, this::grantCredit);
+    }
+
+    /** Called when the entries of a CHUNK are staged. */
+    void onStaged(List<Message.Entry> entries) {
+        verification.add(entries);
+        grantCredit();
     }
 
     /** Sends the CREDIT messages that are due. Called when changes have arrived or were flushed. */
@@ -48,6 +57,9 @@ final class FlowControl {
         }
         if (overflowsStaging()) {
             disconnect();
+            return;
+        }
+        if (verification.isRunning()) {
             return;
         }
         boolean mayBackfill = mayBackfill();

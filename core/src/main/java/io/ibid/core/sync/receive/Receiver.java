@@ -290,7 +290,7 @@ public final class Receiver {
             reconciliation.onBackfillProgress();
         }
         progressive.applyNextBatch();
-        flowControl.grantCredit();
+        flowControl.onStaged(chunk.entries());
     }
 
     public void on(Message.Reuse reuse) {

@@ -3,7 +3,12 @@ package io.ibid.core.sync.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,6 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -273,6 +279,35 @@ class FrameTest {
         assertThatThrownBy(() -> read(greeted(), frame))
                 .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining(why);
+    }
+
+    @Test
+    void a_signature_precedes_its_entry_and_must_fit_it() {
+        Delta delta = new Histories(5).next();
+        Delta other = new Delta(
+                VersionVector.of(Actor.ZERO, 1),
+                VersionVector.EMPTY,
+                new TreeMap<>(),
+                new Slots(),
+                true,
+                VersionVector.EMPTY,
+                null);
+        FrameWriter writer = greeting();
+        FrameReader reader = greeted();
+        List<List<Message.Entry>> received = List.of(new ArrayList<>());
+        byte[] signature = new VersionSignature(new byte[] {7, 8}, null).encode();
+        writer.lane(0).signed(signature).append(SampleMessages.key("c", "d"), delta);
+        writer.add(new Message.Chunk(0, 1, 1, Message.NO_TAGS, writer.lane(0).pending(), List.of()));
+        byte[] frame = writer.take();
+        assertThat(frame).containsSequence(0x80, 3, 2, 7, 8);
+        Message.Entry entry =
+                ((Message.Chunk) read(reader, frame).getFirst()).entries().getFirst();
+        assertThat(entry.delta()).isEqualTo(delta);
+        assertThat(entry.signature()).extracting(VersionSignature::encode).isEqualTo(signature);
+
+        writer.lane(0).signed(new VersionSignature(new byte[2], other).encode()).append(entry.key(), delta);
+        assertThatThrownBy(() -> flush(writer, reader, 0, 1 << 14, received))
+                .hasMessageContaining("a signature that does not fit its entry");
     }
 
     @Test

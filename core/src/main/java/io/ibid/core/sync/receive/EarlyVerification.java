@@ -1,0 +1,69 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.sync.wire.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Verifies the signatures of relayed entries while they arrive, so that the decision finds them in the verifier's cache and does not hold the
+ * write lock for them. It decides nothing. The sender gets no credit while entries wait here, which bounds their number. Loop only.
+ */
+final class EarlyVerification {
+    private final ReceiveContext context;
+    private final Runnable onIdle;
+    private List<Message.Entry> waiting = List.of();
+    private boolean isRunning;
+
+    EarlyVerification(ReceiveContext context, Runnable onIdle) {
+        this.context = context;
+        this.onIdle = onIdle;
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    void add(List<Message.Entry> entries) {
+        for (Message.Entry entry : entries) {
+            if (entry.signature() != null
+                    && !context.host().access().mayWrite(context.remote(), entry.key())
+                    && entry.delta().complete()) {
+                waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
+                waiting.add(entry);
+            }
+        }
+        if (!isRunning && !waiting.isEmpty()) {
+            start();
+        }
+    }
+
+    private void start() {
+        List<Message.Entry> entries = waiting;
+        waiting = List.of();
+        isRunning = true;
+        List<PeerKey> authorities = context.host().access().login().authorities();
+        Published snapshot = context.host().published();
+        context.scan(
+                snapshot, () -> entries.stream().allMatch(entry -> verify(entry, snapshot, authorities)), ignored -> {
+                    isRunning = false;
+                    if (waiting.isEmpty()) {
+                        onIdle.run();
+                    } else {
+                        start();
+                    }
+                });
+    }
+
+    /** Off the loop. A version that is stored already needs no check. */
+    private boolean verify(Message.Entry entry, Published snapshot, List<PeerKey> authorities) {
+        Record stored = snapshot.record(entry.key());
+        VersionSignature signature = entry.signature();
+        return signature == null
+                || (stored != null && entry.delta().vv().isAtMost(stored.vv()))
+                || context.host().verifier().isSigned(authorities, entry.key(), entry.delta(), signature);
+    }
+}

@@ -1,0 +1,133 @@
+package io.ibid.server.auth;
+
+import static io.ibid.server.auth.ShopFixture.await;
+import static io.ibid.server.auth.ShopFixture.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.ibid.Ditto;
+import io.ibid.server.RealServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Three apps in a row that may only read the menu, of which only the first syncs with the server. */
+@Tag("slow")
+@Timeout(120)
+final class ReadOnlyGatewayTest {
+    private static final String MENU = "SELECT _id, price FROM menu ORDER BY _id";
+
+    @TempDir
+    Path folder;
+
+    private final List<Ditto> apps = new ArrayList<>();
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final Logger syncLog = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
+    private FakeProvider provider;
+    private RealServer server;
+    private Ditto gateway;
+    private Ditto till;
+    private Ditto kitchen;
+
+    @BeforeEach
+    void startServer() throws IOException {
+        log.start();
+        syncLog.addAppender(log);
+        provider = ShopFixture.provider("orders");
+        server = ShopFixture.server(folder, provider);
+    }
+
+    @AfterEach
+    void stop() {
+        syncLog.detachAppender(log);
+        apps.reversed().forEach(Ditto::close);
+        server.close();
+        provider.close();
+    }
+
+    /** The till and the kitchen log in. Then the server moves to a port that only the gateway knows. */
+    private void openShop(String gatewayWrites) throws IOException {
+        till = loggedIn("till");
+        kitchen = loggedIn("kitchen");
+        server.close();
+        server = ShopFixture.server(folder, provider);
+        provider.replies(200, ShopFixture.grant(gatewayWrites));
+        gateway = loggedIn("gateway");
+        start(kitchen, List.of(start(till, List.of(start(gateway, List.of())))));
+    }
+
+    private Ditto loggedIn(String name) {
+        Ditto app = ShopFixture.till(folder.resolve(name), ShopFixture.url(server));
+        apps.add(app);
+        ShopFixture.logIn(app);
+        return app;
+    }
+
+    /** Returns the address at which the app listens. */
+    private static String start(Ditto app, List<String> dials) throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        app.updateTransportConfig(config -> {
+            config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port);
+            config.connect().setTcpServers(dials);
+        });
+        app.sync.registerSubscription("SELECT * FROM menu");
+        app.sync.start();
+        return "127.0.0.1:" + port;
+    }
+
+    private void changeAtServer(String statement, Ditto receiver) {
+        rows(server, statement);
+        await(() -> rows(receiver, MENU).equals(rows(server, MENU)));
+    }
+
+    @Test
+    void the_menu_reaches_the_last_app_and_the_gateway_cannot_change_it() throws IOException {
+        openShop("orders");
+        changeAtServer(
+                "INSERT INTO menu DOCUMENTS ({'_id': 'pie', 'price': 4}), ({'_id': 'tea', 'price': 2})", kitchen);
+        changeAtServer("UPDATE menu SET price = 3 WHERE _id = 'tea'", kitchen);
+        changeAtServer("DELETE FROM menu WHERE _id = 'pie'", kitchen);
+        assertThat(rows(kitchen, "SELECT * FROM system:sync_peers WHERE status = 'Connected'"))
+                .hasSize(1);
+        assertThat(List.copyOf(log.list))
+                .filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+                .allMatch(event -> event.getFormattedMessage().startsWith("cannot connect to"));
+        assertThat(apps)
+                .allSatisfy(app -> assertThat(
+                                rows(app, "SELECT * FROM system:sync_diagnosis WHERE cause != 'server_unreachable'"))
+                        .isEmpty());
+
+        rows(gateway, "UPDATE menu SET price = 0");
+        await(() -> rows(gateway, "SELECT * FROM system:sync_degradations").size() == 2);
+        assertThat(rows(kitchen, MENU)).containsExactly("{\"_id\":\"tea\",\"price\":3}");
+        changeAtServer("UPDATE menu SET price = 5", kitchen);
+    }
+
+    @Test
+    void a_relay_names_the_unsigned_versions_that_it_got_from_a_writer() throws IOException {
+        openShop("menu");
+        changeAtServer("INSERT INTO menu DOCUMENTS ({'_id': 'tea', 'price': 2})", till);
+
+        String finding = "SELECT cause, message FROM system:sync_diagnosis WHERE message LIKE '%no server has signed%'";
+        await(() -> !rows(till, finding).isEmpty());
+        assertThat(rows(till, finding).getFirst()).contains("relay_not_permitted", "menu", "tea");
+        assertThat(rows(gateway, finding)).isEmpty();
+        assertThat(rows(kitchen, MENU)).isEmpty();
+    }
+}
