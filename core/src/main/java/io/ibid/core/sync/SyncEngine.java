@@ -208,6 +208,7 @@ public final class SyncEngine {
             host.access().restrictTo(scopes);
             host.deliveries().restrictTo(scopes);
             sessions.all().forEach(Session::onFilterChanged);
+            status.scheduleRefresh();
             interestListener.run();
         }
     }

@@ -6,6 +6,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.relay.Handover;
+import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
@@ -25,6 +26,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * The byte stream of one lane. Checks each document against our sync scopes and the remote peer's permissions, encodes its entry, and
@@ -151,11 +153,15 @@ final class SendStream {
         String collection = key.collection();
         if (!access.isInScope(remote, collection)) {
             if (context.statistics().countWithheldByScope(collection) == 1) {
-                log.warn(
-                        "Not sending collection {} to remote peer {}, which subscribes to it: its sync scope is {}",
-                        collection,
-                        remote.peerKey(),
-                        access.scopes().of(collection).text());
+                // A server takes every collection unasked, and a device may get a BigPeerOnly collection from there.
+                SyncScope scope = access.scopes().of(collection);
+                boolean isMeant = remote.isServer() || remote.claimsServer() || scope == SyncScope.BIG_PEER_ONLY;
+                log.atLevel(isMeant ? Level.DEBUG : Level.WARN)
+                        .log(
+                                "Not sending collection {} to remote peer {}, which subscribes to it: its sync scope is {}",
+                                collection,
+                                remote.peerKey(),
+                                scope.text());
             }
             return false;
         }
