@@ -80,8 +80,8 @@ final class StatusCommand implements Callable<Integer> {
                     .put("undelivered", array(undelivered(client)))
                     .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
             if (client.hasSystemCollection("missing_attachments")) {
-                String count = "SELECT COUNT(*) AS missing FROM system:missing_attachments";
-                status.put("missingAttachments", field(client.rows(count).getFirst(), "missing"));
+                String count = "SELECT COUNT(*) AS contents FROM system:missing_attachments";
+                status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
             }
             Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
             if (mesh != null) {
