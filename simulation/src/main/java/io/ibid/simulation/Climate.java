@@ -73,11 +73,14 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
                 : WorldPlan.ofStorm(seed, peers, ablation);
     }
 
-    /** No progress is promised if a receiver drops what it has staged before the next session begins. */
+    /** No progress is promised if a receiver drops what it has staged before the next session can use it. */
     private static Tuning keepingInterruptedTransfers(Tuning tuning) {
         Tuning kept = tuning;
         for (SyncThreshold limit : List.of(
-                SyncThreshold.INTERRUPTED_BACKFILL_MS, SyncThreshold.REUSABLE_BYTES, SyncThreshold.REUSABLE_SEGMENTS)) {
+                SyncThreshold.INTERRUPTED_BACKFILL_MS,
+                SyncThreshold.REUSABLE_BYTES,
+                SyncThreshold.REUSABLE_SEGMENTS,
+                SyncThreshold.COMPARED_RUN_BYTES)) {
             kept = kept.with(limit, limit.range().production());
         }
         return kept;

@@ -19,9 +19,10 @@ import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,11 @@ public final class ShopOracle {
     private final List<SimulatedPeer> peers;
     private final List<Write> writes = new ArrayList<>();
 
+    /** The documents that each user has written on each device, also as INITIAL. An author may see them without the right to read. */
+    private final Set<Authored> authored = new HashSet<>();
+
+    private record Authored(int device, String user, DocumentKey key) {}
+
     public ShopOracle(Oracle oracle, List<SimulatedPeer> peers) {
         this.oracle = oracle;
         this.claims = oracle.claims();
@@ -101,6 +107,11 @@ public final class ShopOracle {
     /** Takes the place of {@link Oracle#decided}. */
     public void decided(int peer, User user, Head head, Change.Local change) {
         Written transaction = oracle.record(peer, head, change);
+        for (Change.DocumentChange document : change.documents()) {
+            if (document instanceof Change.Write) {
+                authored.add(new Authored(peer, user.name(), document.key()));
+            }
+        }
         if (peer == SERVER || transaction == null) {
             return;
         }
@@ -219,11 +230,10 @@ public final class ShopOracle {
 
     private void requireHidden(int device, Published state) {
         User user = claims.user(device);
-        TreeSet<DocumentKey> own = new TreeSet<>();
+
         for (Write write : writes) {
-            if (write.device() == device && isOfPresentUser(write)) {
-                own.add(write.key);
-            } else if (write.device() == device
+            if (write.device() == device
+                    && !isOfPresentUser(write)
                     && isOnlyOnDevice(write)
                     && oracle.shares().count("I18", isOwed(write))) {
                 Record record = state.record(write.key);
@@ -234,7 +244,7 @@ public final class ShopOracle {
             }
         }
         for (DocumentKey key : oracle.documents()) {
-            if (!user.rights().mayRead(key) && !own.contains(key)) {
+            if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
                 if (oracle.shares().count("I18", true) && record != null && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
