@@ -4,11 +4,15 @@ import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
+import io.ibid.core.database.Database;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.relay.VersionSigner;
@@ -379,6 +383,38 @@ class ReadOnlyRelayTest {
         assertThat(price(till, "tea")).isEqualTo("2");
     }
 
+    @Test
+    void a_gateway_that_moves_to_a_region_with_another_authority_gets_its_signatures() {
+        quietly(() -> {
+            SimulatedPeer south = lab.peer(true);
+            south.logIn(Grant.SERVER);
+            lab.start(south, List.of(server));
+            SimulatedPeer gateway = till(server);
+            setPrice(server, "tea", 2);
+            lab.run(2_000);
+
+            Lab.process(gateway).database().sync().disconnect(server.address());
+            PeerKey authority = south.peerKey();
+            Lab.process(south)
+                    .database()
+                    .sync()
+                    .access()
+                    .setSigner(new VersionSigner(
+                            SimulatedPeer.DATABASE, authority, new SimulatedSignatures(authority)::sign));
+            SimulatedPeer till = till();
+            for (SimulatedPeer device : List.of(gateway, till)) {
+                Database database = Lab.process(device).database();
+                database.setLogin(new Login(database.sync().access().login().grant(), List.of(authority)));
+            }
+            connect(till, gateway);
+            lab.run(2_000);
+            assertThat(price(till, "tea")).isEqualTo("nothing");
+            connect(gateway, south);
+            lab.run(2_000);
+            assertThat(price(till, "tea")).isEqualTo("2");
+        });
+    }
+
     // ---- what does not pass
 
     @Test
@@ -453,7 +489,7 @@ class ReadOnlyRelayTest {
                 ReadOnlyRelayTest::withOtherValues,
                 entry -> as(MENU, "cake", entry),
                 entry -> entry.withSignature(null),
-                entry -> entry.withSignature(new VersionSignature(new byte[65], null)),
+                entry -> entry.withSignature(new VersionSignature(new byte[69], null)),
                 entry -> entry.withSignature(new VersionSignature(new byte[3], null)));
         for (UnaryOperator<Message.Entry> change : changes) {
             SimulatedPeer till = tillBehind(gateway, change);
@@ -469,8 +505,12 @@ class ReadOnlyRelayTest {
         SimulatedPeer gateway = till(server);
         SimulatedPeer till = till(gateway);
         List<VersionSigner> signers = List.of(
-                new VersionSigner("other", new SimulatedSignatures(SimulatedAuthority.KEY)::sign),
-                new VersionSigner(SimulatedPeer.DATABASE, new SimulatedSignatures(gateway.peerKey())::sign));
+                new VersionSigner(
+                        "other", SimulatedAuthority.KEY, new SimulatedSignatures(SimulatedAuthority.KEY)::sign),
+                new VersionSigner(
+                        SimulatedPeer.DATABASE,
+                        SimulatedAuthority.KEY,
+                        new SimulatedSignatures(gateway.peerKey())::sign));
         for (int price = 0; price < signers.size(); price++) {
             Lab.process(server).database().sync().access().setSigner(signers.get(price));
             setPrice(server, "tea", price);
@@ -507,10 +547,14 @@ class ReadOnlyRelayTest {
     @Test
     void a_server_signs_a_catalogue_in_batches_and_once_for_all_devices() {
         List<byte[]> signed = new ArrayList<>();
-        Lab.process(server).database().sync().access().setSigner(new VersionSigner(SimulatedPeer.DATABASE, message -> {
-            signed.add(message);
-            return new SimulatedSignatures(SimulatedAuthority.KEY).sign(message);
-        }));
+        Lab.process(server)
+                .database()
+                .sync()
+                .access()
+                .setSigner(new VersionSigner(SimulatedPeer.DATABASE, SimulatedAuthority.KEY, message -> {
+                    signed.add(message);
+                    return new SimulatedSignatures(SimulatedAuthority.KEY).sign(message);
+                }));
         lab.write(server, t -> IntStream.range(0, 640).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i)));
         lab.write(server, t -> Lab.insert(t, ORDERS, "1"));
         SimulatedPeer last = till(till(server));

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param own what the remote peer lets this peer write
  * @param remote what the remote peer may write
  * @param remoteVerifies whether both peers exchange signatures
+ * @param authorities of this peer's login
  * @param signer null unless this peer is a server
  */
 public record Handover(
@@ -40,6 +42,7 @@ public record Handover(
         Rules remote,
         boolean remoteIsServer,
         boolean remoteVerifies,
+        List<PeerKey> authorities,
         @Nullable VersionSigner signer) {
 
     /** In place of an encoded signature. */
@@ -71,7 +74,7 @@ public record Handover(
                     signer == null ? storedSignature(snapshot, record) : signer.sign(snapshot, record);
             return new Offer(null, true, signature == null ? UNSIGNED : signature.encode());
         }
-        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        SignedVersion signed = signedVersion(snapshot, record);
         boolean sendsStored = hasOwnChange(snapshot, record, signed);
         return signed != null && remoteVerifies
                 ? new Offer(
@@ -91,13 +94,23 @@ public record Handover(
     }
 
     private boolean withholds(Published snapshot, Record record) {
-        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        SignedVersion signed = signedVersion(snapshot, record);
         boolean isSigned = signed != null && signed.isCurrent() && remoteVerifies;
         return !covers(own, record.key()) && !isSigned && !hasOwnChange(snapshot, record, signed);
     }
 
-    private static @Nullable VersionSignature storedSignature(Published snapshot, Record record) {
+    /** No remote peer would accept the signature of a former authority. */
+    private @Nullable SignedVersion signedVersion(Published snapshot, Record record) {
         SignedVersion signed = SignedVersion.of(snapshot.image(), record);
+        boolean isTrusted = signed != null
+                && authorities.stream()
+                        .anyMatch(key ->
+                                VersionSignature.idOf(key) == signed.signature().authority());
+        return isTrusted ? signed : null;
+    }
+
+    private @Nullable VersionSignature storedSignature(Published snapshot, Record record) {
+        SignedVersion signed = signedVersion(snapshot, record);
         return signed != null && signed.isCurrent() ? signed.signature() : null;
     }
 

@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
  * about the others:
  *
  * <pre>
+ * authority  4 bytes: its id
  * signature  64 bytes
  * sides      1 byte: bit i is set if sibling i is the left one
  * siblings   at most 8 hashes, from the leaf up
@@ -61,7 +62,7 @@ final class MerkleBatch {
         return parents;
     }
 
-    byte[] proof(int leaf) {
+    byte[] proof(int authority, int leaf) {
         ByteWriter siblings = new ByteWriter(levels.size() * HASH_BYTES + 1);
         int sides = 0;
         for (int height = 0; height < levels.size(); height++) {
@@ -71,7 +72,8 @@ final class MerkleBatch {
                 siblings.bytes(levels.get(height).get(index ^ 1));
             }
         }
-        return new ByteWriter(Signatures.BYTES + 1 + siblings.size())
+        return new ByteWriter(Integer.BYTES + Signatures.BYTES + 1 + siblings.size())
+                .fixed32(authority)
                 .bytes(signature)
                 .u8(sides)
                 .bytes(siblings.toByteArray())
@@ -80,7 +82,7 @@ final class MerkleBatch {
 
     /** @throws MalformedException if the bytes are no proof */
     static Claim claim(String databaseId, byte[] leaf, byte[] proof) {
-        ByteReader in = new ByteReader(proof);
+        ByteReader in = new ByteReader(proof).skip(Integer.BYTES);
         byte[] signature = in.bytes(Signatures.BYTES);
         int sides = in.u8();
         byte[] hash = leaf;

@@ -1,6 +1,7 @@
 package io.ibid.core.relay;
 
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
@@ -27,17 +28,19 @@ public final class VersionSigner {
             @Nullable Delta removals) {}
 
     private final String databaseId;
-    private final UnaryOperator<byte[]> authority;
+    private final int authority;
+    private final UnaryOperator<byte[]> signer;
 
     /** The least recently used comes first. */
     private final LinkedHashMap<DocumentKey, Signed> cache = new LinkedHashMap<>();
 
     private long requestsSinceBatch;
 
-    /** @param authority signs with the key of the database's certificate authority */
-    public VersionSigner(String databaseId, UnaryOperator<byte[]> authority) {
+    /** @param signer signs with the key of the database's certificate authority */
+    public VersionSigner(String databaseId, PeerKey authority, UnaryOperator<byte[]> signer) {
         this.databaseId = databaseId;
-        this.authority = authority;
+        this.authority = VersionSignature.idOf(authority);
+        this.signer = signer;
     }
 
     /** @param record of the snapshot */
@@ -49,7 +52,7 @@ public final class VersionSigner {
             requestsSinceBatch = 0;
         }
         remember(record.key(), signed);
-        return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
+        return new VersionSignature(signed.batch.proof(authority, signed.leaf), signed.removals);
     }
 
     /** The record, and the unsigned ones among the next changes of its collection. */
@@ -82,7 +85,7 @@ public final class VersionSigner {
             leaves.add(MerkleBatch.leaf(record.key(), form));
             removals.add(VersionSignature.removalsOf(form));
         }
-        MerkleBatch batch = new MerkleBatch(databaseId, leaves, authority);
+        MerkleBatch batch = new MerkleBatch(databaseId, leaves, signer);
         for (int i = 1; i < records.size(); i++) {
             remember(records.get(i).key(), new Signed(records.get(i).commit(), batch, i, removals.get(i)));
         }

@@ -35,7 +35,9 @@ public final class VersionVerifier {
         } catch (MalformedException notAProof) {
             return false;
         }
-        return authorities.stream().anyMatch(authority -> holds(authority, claim));
+        return authorities.stream()
+                .anyMatch(authority ->
+                        VersionSignature.idOf(authority) == signature.authority() && holds(authority, claim));
     }
 
     private boolean holds(PeerKey authority, MerkleBatch.Claim claim) {

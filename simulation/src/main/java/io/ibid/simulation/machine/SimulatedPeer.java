@@ -319,7 +319,9 @@ public final class SimulatedPeer {
         private void applyLogin() {
             if (grant != null && grant.isServer()) {
                 SimulatedSignatures authority = new SimulatedSignatures(SimulatedAuthority.KEY);
-                database.sync().access().setSigner(new VersionSigner(databaseId, authority::sign));
+                database.sync()
+                        .access()
+                        .setSigner(new VersionSigner(databaseId, SimulatedAuthority.KEY, authority::sign));
             }
             if (grant != null) {
                 Grant applied = grant;

@@ -67,11 +67,14 @@ final class SignedEntries {
     }
 
     private boolean hasNewSignature(Staged entry, Record record) {
-        if (entry.signature() == null || !reception.keepsSignatures()) {
+        VersionSignature signature = entry.signature();
+        if (signature == null || !reception.keepsSignatures()) {
             return false;
         }
         SignedVersion stored = SignedVersion.of(head.image(), record);
-        VersionVector signed = stored == null ? VersionVector.EMPTY : stored.vv(record);
+        VersionVector signed = stored == null || stored.signature().authority() != signature.authority()
+                ? VersionVector.EMPTY
+                : stored.vv(record);
         return !entry.vv().isAtMost(record.vv()) || (signed.isAtMost(entry.vv()) && !signed.equals(entry.vv()));
     }
 }

@@ -7,6 +7,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Collections;
@@ -19,11 +20,23 @@ import org.jspecify.annotations.Nullable;
  * each purges removals in its own time. So the signature carries what the server knew of removals, and any replica of the version can
  * rebuild the signed form from its own cells.
  *
- * @param proof opaque to the store
+ * @param proof begins with the {@link #authority}; the rest is opaque to the store
  * @param removals the signed form without its slots; null if it has no reap vector, epoch or hint
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record VersionSignature(byte[] proof, @Nullable Delta removals) {
+
+    /** A short name for a certificate authority: the last four bytes of its key. */
+    public static int idOf(PeerKey authority) {
+        return new ByteReader(authority.bytes())
+                .skip(PeerKey.LENGTH - Integer.BYTES)
+                .fixed32();
+    }
+
+    /** The {@linkplain #idOf id} of the authority that the proof names. A device gets another one when it logs in at another region. */
+    public int authority() {
+        return proof.length < Integer.BYTES ? 0 : new ByteReader(proof).fixed32();
+    }
 
     /** The form in which a server signs its version of the document. */
     public static Delta signedForm(Document document) {

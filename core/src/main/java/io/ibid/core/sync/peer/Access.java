@@ -90,6 +90,7 @@ public final class Access {
                 remote.grant().permissions().write(),
                 remote.isServer(),
                 remote.supportsSignedVersions() && supportsSignedVersions(remote.isUpstream()),
+                login.authorities(),
                 signer);
     }
 

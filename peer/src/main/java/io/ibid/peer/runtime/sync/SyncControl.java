@@ -163,7 +163,9 @@ public final class SyncControl {
      * @param requiresCredentials whether peers on loopback need a certificate too, as they do when a provider is configured
      */
     public void actAsServer(CertificateAuthority authority, boolean requiresCredentials) {
-        database.sync().access().setSigner(new VersionSigner(database.databaseId(), authority::sign));
+        database.sync()
+                .access()
+                .setSigner(new VersionSigner(database.databaseId(), authority.publicKey(), authority::sign));
         transport.actAsServer(authority, requiresCredentials);
     }
 
