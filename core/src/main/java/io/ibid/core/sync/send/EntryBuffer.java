@@ -14,22 +14,40 @@ import io.ibid.core.sync.wire.Piece;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unsent part of one lane's stream. It encodes entries, and puts a reference in place of each run of entries and each piece of an entry
- * that the {@link RemoteStaging} holds already. Positions count the encoded bytes since the session began. Loop only.
+ * that the {@link RemoteStaging} holds already. Positions count the encoded bytes since the session began, and one
+ * for each run. Loop only.
  */
 final class EntryBuffer {
     /** An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all. */
     record Reference(long position, int bytes, boolean isPiece, int index) {}
 
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Held(DocumentKey key, Delta delta, byte[] signature, int bytes) {}
+    /** The lane's scan has passed this document of this commit. */
+    record ScanPosition(long commit, DocumentKey document) {}
+
+    private record Checkpoint(long position, ScanPosition scan) {}
+
+    /** @param scan how far the scan had come before the next entry was appended; null if unknown */
+    private record Held(
+            DocumentKey key,
+            Delta delta,
+            byte[] signature,
+            int bytes,
+            @Nullable ScanPosition scan) {
+        Held at(@Nullable ScanPosition reached) {
+            return new Held(key, delta, signature, bytes, reached);
+        }
+    }
 
     private final int lane;
     private final FrameWriter out;
     private final RemoteStaging remote;
 
+    /** The position of the first byte that was not taken. */
+    private long start;
     /** The position behind the last encoded entry. */
     private long end;
     /** Entries that begin like a staged run, and wait until there are enough of them to compare. */
@@ -37,6 +55,8 @@ final class EntryBuffer {
 
     private long heldBytes;
     private final Deque<Reference> references = new ArrayDeque<>(0);
+    /** Those that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions small. */
+    private @Nullable Deque<Checkpoint> checkpoints;
 
     EntryBuffer(int lane, FrameWriter out, RemoteStaging remote) {
         this.lane = lane;
@@ -58,7 +78,7 @@ final class EntryBuffer {
     /** @param signature encoded; empty for none */
     void append(DocumentKey key, Delta delta, byte[] signature) {
         if (mayBeStaged(key, delta.vv())) {
-            Held entry = new Held(key, delta, signature, DeltaCodec.encode(delta).length);
+            Held entry = new Held(key, delta, signature, DeltaCodec.encode(delta).length, null);
             held.add(entry);
             heldBytes += entry.bytes;
             compareHeld(true);
@@ -82,13 +102,14 @@ final class EntryBuffer {
             }
             if (offered != null && !isShort && beginsWith(offered.run())) {
                 remote.use(offered);
-                references.add(new Reference(end, 0, false, offered.index()));
+                references.add(new Reference(end++, 0, false, offered.index()));
                 for (int i = 0; i < offered.run().entries(); i++) {
-                    removeHeld();
+                    addCheckpoint(removeHeld().scan);
                 }
             } else {
                 Held first = removeHeld();
                 encode(first.key, first.delta, first.signature);
+                addCheckpoint(first.scan);
             }
         }
     }
@@ -123,29 +144,62 @@ final class EntryBuffer {
         end += bytes;
     }
 
+    // ---- checkpoints
+
+    /** Records that all which the scan must send up to here is appended. */
+    void checkpoint(ScanPosition scan) {
+        if (held.isEmpty()) {
+            addCheckpoint(scan);
+        } else {
+            held.add(held.removeLast().at(scan));
+        }
+    }
+
+    private void addCheckpoint(@Nullable ScanPosition scan) {
+        if (scan != null) {
+            checkpoints = checkpoints == null ? new ArrayDeque<>() : checkpoints;
+            if (!checkpoints.isEmpty() && checkpoints.getLast().position == end) {
+                checkpoints.removeLast();
+            }
+            checkpoints.add(new Checkpoint(end, scan));
+        }
+    }
+
+    void discardCheckpoints() {
+        checkpoints = null;
+        for (int i = held.size(); i > 0; i--) {
+            held.add(held.remove().at(null));
+        }
+    }
+
+    /** Removes the checkpoints whose entries were all taken, and returns the last of them; null if there is none. */
+    @Nullable
+    ScanPosition takeCheckpoint() {
+        ScanPosition last = null;
+        while (checkpoints != null && !checkpoints.isEmpty() && checkpoints.element().position <= start) {
+            last = checkpoints.remove().scan;
+        }
+        return last;
+    }
+
     // ---- taking
-
-    /** The position of the first unsent byte. */
-    long start() {
-        return end - out.pending(lane);
-    }
-
-    long end() {
-        return end;
-    }
 
     /** The bytes that CHUNKs may take now: those before the next reference. */
     int sendableBytes() {
-        return (int) ((references.isEmpty() ? end : references.element().position) - start());
+        return (int) ((references.isEmpty() ? end : references.element().position) - start);
     }
 
     boolean hasReference() {
         return !references.isEmpty();
     }
 
-    /** Whether all that was appended lies before {@link #end}, so that a CHUNK which reaches that position has delivered it. */
-    boolean isEncoded() {
-        return held.isEmpty() && references.isEmpty();
+    boolean isEmpty() {
+        return held.isEmpty() && start == end;
+    }
+
+    /** A CHUNK takes so many of the {@link #sendableBytes} from the {@link LaneWriter}. */
+    void onTaken(int bytes) {
+        start += bytes;
     }
 
     /** Removes the next reference, and the bytes that it stands for. All bytes before it must be sent. */
@@ -155,6 +209,7 @@ final class EntryBuffer {
         }
         Reference reference = references.remove();
         out.lane(lane).skip(reference.bytes);
+        start += reference.isPiece ? reference.bytes : 1;
         return reference;
     }
 }

@@ -13,6 +13,7 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
 import io.ibid.core.sync.shared.SessionContext;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
@@ -20,7 +21,6 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.RecentShapes;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -43,9 +43,6 @@ final class SendStream {
         DIGEST_IF_LAZY
     }
 
-    /** The scan had passed this document of this commit when the stream ended at this position. */
-    private record Checkpoint(long position, long commit, DocumentKey document) {}
-
     private final int number;
     private final SendContext context;
     private final Supplier<SortedMap<String, Long>> tagChanges;
@@ -64,9 +61,6 @@ final class SendStream {
 
     /** The remote peer's last MODE. Only the live lane can be lazy. */
     private boolean isLazy;
-
-    /** The checkpoints that no CHUNK has reported yet, by ascending position. Allocated on demand. */
-    private @Nullable ArrayDeque<Checkpoint> checkpoints;
 
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable RecentShapes shapes;
@@ -246,16 +240,9 @@ final class SendStream {
      * bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
     void checkpoint(long commit, DocumentKey document) {
-        if (!buffer.isEncoded() || (isLive() && !context.remote().resumesTransfers())) {
-            return;
+        if (!isLive() || context.remote().resumesTransfers()) {
+            buffer.checkpoint(new ScanPosition(commit, document));
         }
-        if (checkpoints == null) {
-            checkpoints = new ArrayDeque<>();
-        }
-        if (!checkpoints.isEmpty() && checkpoints.getLast().position() == buffer.end()) {
-            checkpoints.removeLast();
-        }
-        checkpoints.add(new Checkpoint(buffer.end(), commit, document));
     }
 
     /** The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a CUT. */
@@ -266,17 +253,11 @@ final class SendStream {
     }
 
     void discardCheckpoints() {
-        checkpoints = null;
+        buffer.discardCheckpoints();
     }
 
-    /** Removes the checkpoints up to the position, and returns the last of them; null if there is none. */
-    private Message.@Nullable Checkpoint takeCheckpoint(long position, Published snapshot) {
-        Checkpoint last = null;
-        while (checkpoints != null
-                && !checkpoints.isEmpty()
-                && checkpoints.element().position() <= position) {
-            last = checkpoints.remove();
-        }
+    private Message.@Nullable Checkpoint takeCheckpoint(Published snapshot) {
+        ScanPosition last = buffer.takeCheckpoint();
         if (last == null) {
             return null;
         }
@@ -326,7 +307,7 @@ final class SendStream {
     }
 
     boolean isFlushed() {
-        return buffer.isEncoded() && buffer.sendableBytes() == 0;
+        return buffer.isEmpty();
     }
 
     /** Whether the unsent bytes fill a CHUNK, or a REUSE is due. No more entries should be appended until that is sent. */
@@ -361,13 +342,13 @@ final class SendStream {
 
     private void sendChunk(Published snapshot) {
         int length = (int) Math.min(Math.min(buffer.sendableBytes(), chunkBytes), allowance());
-        long end = buffer.start() + length;
+        buffer.onTaken(length);
         boolean isPaced = isPaced();
         sentBytes += length;
         bytesSinceCut += length;
         context.statistics().countSentBytes(length);
         // The last CHUNK needs no checkpoint, since a CUT follows it.
-        Message.Checkpoint checkpoint = end == buffer.end() ? null : takeCheckpoint(end, snapshot);
+        Message.Checkpoint checkpoint = buffer.isEmpty() ? null : takeCheckpoint(snapshot);
         context.session()
                 .send(new Message.Chunk(
                         number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));

@@ -1,0 +1,76 @@
+package io.ibid.core.sync.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class EntryBufferTest {
+    private static final byte[] UNSIGNED = {};
+    private static final Delta DELTA = Delta.digest(VersionVector.EMPTY.with(new Dot(1, Actor.ZERO)));
+
+    private final RemoteStaging remote = new RemoteStaging();
+    private final EntryBuffer buffer = new EntryBuffer(0, new FrameWriter(0), remote);
+
+    private static DocumentKey key(String id) {
+        return new DocumentKey("cars", DocumentId.of(Value.of(id)));
+    }
+
+    private void offer(String... ids) {
+        ContentHash.OfEntries hash = new ContentHash.OfEntries();
+        Stream.of(ids).forEach(id -> hash.add(key(id), DELTA, false));
+        Message.Run run = new Message.Run(ContentHash.ofVersion(key(ids[0]), DELTA.vv()), ids.length, hash.finish());
+        remote.on(new Message.Staged(List.of(run), List.of()));
+    }
+
+    private void scan(String... ids) {
+        for (String id : ids) {
+            buffer.append(key(id), DELTA, UNSIGNED);
+            buffer.checkpoint(new ScanPosition(1, key(id)));
+        }
+    }
+
+    /** Otherwise a run that never matches, and that is longer than a session, stops the transfer. */
+    @Test
+    void entries_that_were_compared_in_vain_keep_their_checkpoints() {
+        offer("a", "b", "other");
+        scan("a", "b", "c");
+        assertThat(buffer.hasReference()).isFalse();
+        buffer.onTaken(buffer.sendableBytes() - 1);
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("b")));
+    }
+
+    @Test
+    void a_checkpoint_passes_a_run_only_after_its_reuse() {
+        offer("b", "c");
+        scan("a", "b", "c");
+        buffer.onTaken(buffer.sendableBytes());
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("a")));
+        assertThat(buffer.isEmpty()).isFalse();
+        assertThat(buffer.takeReference().isPiece()).isFalse();
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("c")));
+        assertThat(buffer.isEmpty()).isTrue();
+    }
+
+    @Test
+    void a_rewind_voids_the_checkpoints_of_entries_that_are_being_compared() {
+        offer("a", "b", "c");
+        scan("a", "b");
+        buffer.discardCheckpoints();
+        buffer.releaseHeld();
+        buffer.onTaken(buffer.sendableBytes());
+        assertThat(buffer.takeCheckpoint()).isNull();
+    }
+}
