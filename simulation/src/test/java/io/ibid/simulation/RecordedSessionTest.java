@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RecordedSessionTest extends SessionScene {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
-    private static final List<String> KEPT = List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal");
+    private static final List<String> KEPT =
+            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
