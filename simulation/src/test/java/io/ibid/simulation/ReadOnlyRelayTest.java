@@ -259,6 +259,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
+    @Tag("slow")
     void a_catalogue_passes_a_gateway_over_slow_links_that_keep_breaking() {
         Shops slow = new Shops(Lab.slow(20_000));
         slow.lab.write(
@@ -369,6 +370,35 @@ class ReadOnlyRelayTest {
             lab.run(2_000);
             assertThat(price(till, "tea")).isEqualTo("2");
         });
+    }
+
+    @Test
+    @Tag("slow")
+    void an_upgraded_gateway_gets_the_signatures_of_a_catalogue_over_a_link_that_keeps_breaking() {
+        Shops slow = new Shops(Lab.slow(20_000));
+        slow.lab.write(
+                slow.server, t -> IntStream.range(0, 1_500).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i)));
+        SimulatedPeer gateway = slow.lab.peer(false);
+        gateway.release = Release.V0_2_0;
+        slow.logIn(gateway, TILL);
+        slow.lab.start(gateway, List.of(slow.server), QUERIES);
+        slow.lab.run(20_000);
+        assertThat(price(gateway, "item999")).isEqualTo("999");
+
+        gateway.die(false);
+        gateway.release = Release.CURRENT;
+        slow.lab.start(gateway, List.of(slow.server), QUERIES);
+        for (int breaks = 0; breaks < 40; breaks++) {
+            slow.lab.run(2_000);
+            Lab.process(gateway).database().sync().stop();
+            Lab.process(gateway).database().sync().start();
+        }
+        Lab.process(gateway).database().sync().disconnect(slow.server.address());
+        SimulatedPeer till = slow.lab.peer(false);
+        slow.logIn(till, TILL);
+        slow.lab.start(till, List.of(gateway), QUERIES);
+        slow.lab.run(60_000);
+        assertThat(List.of(price(till, "item0"), price(till, "item999"))).containsExactly("0", "999");
     }
 
     @Test
