@@ -546,7 +546,8 @@ public final class World implements Cluster {
     private Change decide(int peer, User user, Head head, Transaction transaction, Consumer<Transaction> writes) {
         writes.accept(transaction);
         Change change = transaction.seal();
-        if (change instanceof Change.Local local) {
+        // A write that the disk rejects must leave no trace, so the oracle does not know it.
+        if (change instanceof Change.Local local && !peers.get(peer).disk().rejectsWrites()) {
             if (shop == null) {
                 oracle.decided(peer, head, local);
             } else {

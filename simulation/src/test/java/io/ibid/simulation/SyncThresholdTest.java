@@ -73,6 +73,11 @@ class SyncThresholdTest extends SessionScene {
                 () -> new NarrowedScanTest()
                         .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id = 'o3'"));
         under(production, new FanoutTest()::a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed);
+        under(
+                production,
+                () -> new FullDiskTest()
+                        .after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(
+                                PowerCutStorage.Fault.DISK_FULL));
         tooManyNeeds();
 
         assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();

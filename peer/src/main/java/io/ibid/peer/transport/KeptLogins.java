@@ -4,10 +4,12 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -18,17 +20,26 @@ import org.slf4j.Logger;
 final class KeptLogins {
     private static final Logger log = Logs.of(KeptLogins.class);
 
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Map<String, Login> byServer = new TreeMap<>();
     private @Nullable LoginStore store;
     private boolean isRead;
+
+    /** When the last write has failed, by {@link System#nanoTime}; null if the store is up to date. */
+    private @Nullable Long failedAtNs;
 
     synchronized void keepIn(LoginStore where) {
         store = where;
         isRead = false;
     }
 
+    /** Also repeats a write that a full disk has rejected. A device that syncs calls this every few seconds. */
     synchronized @Nullable Login get(String server) {
         read();
+        if (failedAtNs != null && System.nanoTime() - failedAtNs > RETRY_NS) {
+            write();
+        }
         return byServer.get(server);
     }
 
@@ -40,8 +51,16 @@ final class KeptLogins {
 
     synchronized void remove(String server) {
         read();
-        if (byServer.remove(server) != null) {
-            write();
+        if (byServer.remove(server) == null) {
+            return;
+        }
+        write();
+        if (failedAtNs != null && store != null) {
+            try {
+                store.delete(); // a restart must not undo a logout
+            } catch (IOException e) {
+                log.error("Cannot delete the saved login in {}, so a restart would use it: {}", store, e.getMessage());
+            }
         }
     }
 
@@ -90,7 +109,15 @@ final class KeptLogins {
         }
         Value.Struct.Builder servers = Value.Struct.builder(byServer.size());
         byServer.forEach((server, login) -> servers.put(server, fields(login)));
-        store.write(Json.write(servers.build()).getBytes(StandardCharsets.UTF_8));
+        try {
+            store.write(Json.write(servers.build()).getBytes(StandardCharsets.UTF_8));
+            failedAtNs = null;
+        } catch (IOException e) {
+            if (failedAtNs == null) {
+                log.warn("Saving the login in {} failed, and will be retried: {}", store, e.getMessage());
+            }
+            failedAtNs = System.nanoTime();
+        }
     }
 
     private static Value.Struct fields(Login login) {

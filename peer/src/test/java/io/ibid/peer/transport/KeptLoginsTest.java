@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +73,26 @@ class KeptLoginsTest {
         for (Login same : new Login[] {login, afterRestarts(login)}) {
             assertThat(same.isHalfOver()).isFalse();
             assertThat(same.leftMs(trueMs + HOUR_MS / 2)).isBetween(HOUR_MS / 2, HOUR_MS);
+        }
+    }
+
+    /** A folder in the place of the temporary file fails every write, as a full disk does. */
+    @Test
+    @Tag("slow")
+    @Timeout(30)
+    void a_logout_lasts_and_a_login_is_saved_later_when_the_file_cannot_be_written() throws Exception {
+        Login login = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        KeptLogins logins = open();
+        logins.put(SERVER, login);
+        Path obstacle = Files.createDirectories(directory.resolve("logins.new/obstacle"));
+        logins.remove(SERVER);
+        assertThat(open().get(SERVER)).isNull();
+
+        logins.put(SERVER, login);
+        Files.delete(obstacle);
+        while (open().get(SERVER) == null) {
+            assertThat(logins.get(SERVER)).isNotNull();
+            Thread.sleep(20);
         }
     }
 

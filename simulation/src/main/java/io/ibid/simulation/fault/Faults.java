@@ -1,5 +1,6 @@
 package io.ibid.simulation.fault;
 
+import io.ibid.core.store.read.Published;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -47,10 +48,15 @@ public final class Faults {
             case 7 -> {
                 PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
                 PowerCutStorage.Fault fault = faults[random.nextInt(faults.length)];
-                if (peer.process() != null) {
+                SimulatedPeer.Process process = peer.process();
+                if (process != null) {
                     peer.disk().inject(fault);
                     cluster.trace(peer.address(), "disk", fault);
-                    dieSoon(peer);
+                    if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
+                        dieSoon(peer);
+                    } else {
+                        repairSoon(peer);
+                    }
                 }
             }
             default -> die(peer);
@@ -76,7 +82,25 @@ public final class Faults {
         });
     }
 
-    /** A process that meets a failing disk is of no more use, and somebody starts it again. */
+    /** The first write of a process begins with an fsync of its own, and the oracle cannot foresee that this rejects the write. */
+    private static boolean hasWritten(SimulatedPeer.Process process) {
+        try (Published state = process.database().published()) {
+            return state.image().version() > 0;
+        }
+    }
+
+    /** The oracle expects a restart after a write that may have reached the disk, so such a failure stays. */
+    private void repairSoon(SimulatedPeer peer) {
+        PowerCutStorage disk = peer.disk();
+        cluster.time().after(random.nextLong(2_000_000), () -> {
+            if (peer.disk() == disk && !disk.hasFailedBatch()) {
+                cluster.trace(peer.address(), "disk", "repaired");
+                disk.repair();
+            }
+        });
+    }
+
+    /** Somebody restarts a process whose disk has failed. */
     private void dieSoon(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         cluster.time().after(random.nextLong(2_000_000), () -> {

@@ -120,6 +120,16 @@ public final class PowerCutStorage implements Storage {
         refusal = null;
     }
 
+    /** Whether the next write will fail, and will certainly have no effect. */
+    public synchronized boolean rejectsWrites() {
+        return armed == Fault.DISK_FULL || refusal != null;
+    }
+
+    /** Whether a write has failed whose batch a reopening may find. */
+    public synchronized boolean hasFailedBatch() {
+        return hasFailedBatch;
+    }
+
     /** How many batches a power cut could take back. */
     public synchronized int unsyncedBatches() {
         return unsynced.size();

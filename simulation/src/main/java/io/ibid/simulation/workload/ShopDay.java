@@ -171,9 +171,9 @@ public final class ShopDay {
         cluster.trace(device.address(), "log in", user + (expires ? " for " + (expiresAtMs - nowMs) + " ms" : ""));
         loggedOut.clear(device.number());
         oracle.loggedIn(device.number(), user);
-        closeLinks(device);
         device.logIn(new Grant(
                 user.name(), user.rights().permissions(collections), Value.Struct.EMPTY, false, nowMs, expiresAtMs));
+        cluster.network().renewed(device.address());
     }
 
     private void logOut(SimulatedPeer device) {

@@ -88,8 +88,7 @@ final class Blocks {
             while (next < end) {
                 batch.removeOnce(scratchKey(next++));
             }
-            // Entries that cannot be removed are gone at the next start.
-            storage.write(batch, failure -> {});
+            storage.remove(batch);
         }
     }
 }

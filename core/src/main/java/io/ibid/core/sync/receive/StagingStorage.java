@@ -66,6 +66,15 @@ final class StagingStorage {
         startNextWrite();
     }
 
+    /** Writes a batch of removals, however long the disk is full. After any other failure the entries are gone at the next start. */
+    void remove(Batch batch) {
+        write(batch, failure -> {
+            if (failure != null && StorageRetry.isDue(failure, 0)) {
+                remove(batch);
+            }
+        });
+    }
+
     private void startNextWrite() {
         Write write = isWriting ? null : writes.poll();
         if (write != null) {

@@ -1,11 +1,13 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.transport.LoginStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,11 +29,18 @@ public record LoginFile(Path file) implements LoginStore {
     }
 
     @Override
-    public void write(byte[] content) {
-        try {
-            DurableFile.write(file, content, true);
-        } catch (IOException e) {
-            LOG.warn("Cannot save the login in {}; it lasts only until this process ends: {}", file, e.getMessage());
-        }
+    public void write(byte[] content) throws IOException {
+        DurableFile.write(file, content, true);
+    }
+
+    @Override
+    public void delete() throws IOException {
+        Files.deleteIfExists(file);
+        DurableDirectory.sync(Objects.requireNonNull(file.getParent()));
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
     }
 }
