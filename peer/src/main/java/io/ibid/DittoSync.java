@@ -132,7 +132,7 @@ public final class DittoSync {
         return arrivals.when(commitId, partner -> partner.get("_id").equals(Value.of(peerKey)));
     }
 
-    /** {@link #whenSynced} for any server: completes when a server has the commit. */
+    /** {@link #whenSynced} for any server: completes when a server has the commit, and the contents of the attachments that it added. */
     public CompletionStage<Void> whenSyncedToServer(long commitId) {
         return arrivals.when(commitId, partner -> partner.get("role").equals(Value.of("server")));
     }

@@ -502,6 +502,32 @@ class ContentDeliveryTest {
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({
+        "50000, 10000, 0, 1500000",
+        "50000, 10000, 1, 1500000",
+        "2500, 10000, 1, 150000",
+        "1000, 60000, 0, 150000"
+    })
+    void a_download_over_a_breaking_link_costs_little_more_than_its_content(
+            int bytesPerSecond, int breaksEveryMs, int relays, int length) {
+        Scene scene = new Scene(Lab.slow(bytesPerSecond), Release.CURRENT);
+        Content photo = scene.photos.share(scene.server, bytes(length));
+        SimulatedPeer next = relays == 0 ? scene.server : scene.photos.peer(scene.server);
+        SimulatedPeer viewer = scene.photos.peer(next);
+        scene.runUntil(() -> Lab.knows(viewer, PHOTOS, "p"), 10_000);
+
+        AttachmentLab.Watched fetch = scene.photos.fetch(viewer, photo);
+        long limitMs = (2L * length + (long) relays * CHUNK) * 1_000 / bytesPerSecond + 30_000;
+        for (long ms = 0; ms < limitMs && fetch.completed == null; ms += breaksEveryMs) {
+            scene.lab.run(breaksEveryMs);
+            scene.breakLinks(next);
+        }
+        assertThat(read(viewer, photo.id())).isEqualTo(bytes(length));
+        assertThat(scene.photos.flowed.values()).allMatch(bytes -> bytes < length * 13L / 10);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({
         "50000, 10000, 0, 1, 1500000",
         "50000, 10000, 0, 8, 200000",
         "50000, 10000, 1, 1, 1500000",

@@ -93,7 +93,7 @@ function Dashboard({ latest: { values }, points, seconds }) {
       <${Stat} label="Connected devices" value=${formatCount(values.sync_sessions)} detail="${formatCount(values.sync_unacknowledged_documents)} changes in flight" />
       <${Stat} label="Statements run" value=${formatCount(values.statements_total)} detail="${formatCount(values.statements_failed_total)} failed" />
       <${Stat} label="Disk used" value=${formatBytes(values.disk_used_bytes)} detail="${formatBytes(values.disk_free_bytes)} free" />
-      <${Stat} label="Attachments" value=${formatCount(values.attachments)} detail=${formatBytes(values.attachments_bytes)} />
+      <${Stat} label="Attachments" value=${formatCount(values.attachments)} detail="${formatBytes(values.attachments_bytes)}${values.attachments_missing > 0 ? `, ${formatCount(values.attachments_missing)} missing` : ''}" />
     </div>
     <div class="admin-plots">${CHARTS.map((chart, index) => html`<${Plot} chart=${chart} columns=${columns[index]} seconds=${seconds} />`)}</div>
   `;
