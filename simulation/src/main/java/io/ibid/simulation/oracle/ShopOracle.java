@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Change;
@@ -50,6 +51,9 @@ public final class ShopOracle {
         private boolean wasPermitted;
 
         private boolean isGivenUp;
+
+        /** The events that the device has deleted together with this one; null while it has not. */
+        private @Nullable VersionVector deleted;
 
         /** The content that it has attached, while the device answers for it. */
         private @Nullable AttachmentId content;
@@ -123,6 +127,14 @@ public final class ShopOracle {
                         present.name().equals(user.name()) && present.rights().mayWrite(write.key);
                 write.content = contentIn(changed.delta().slots(), write.dot());
                 writes.add(write);
+                if (transaction.deleted().contains(write.key)) {
+                    VersionVector deleted = changed.delta().vv();
+                    writes.stream()
+                            .filter(other -> other.device() == peer
+                                    && other.key.equals(write.key)
+                                    && deleted.covers(other.dot()))
+                            .forEach(other -> other.deleted = deleted);
+                }
             }
         }
     }
@@ -154,7 +166,7 @@ public final class ShopOracle {
                     continue;
                 }
                 if (peer != write.device()) {
-                    if (oracle.shares().count("I18", true)
+                    if (oracle.shares().count("I18", !claims.wasScoped(write.device(), write.key.collection()))
                             && !write.wasPermitted
                             && !cells(record.document().slots(), write.dot()).isEmpty()) {
                         throw new Violation(
@@ -246,7 +258,9 @@ public final class ShopOracle {
         for (DocumentKey key : oracle.documents()) {
             if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
-                if (oracle.shares().count("I18", true) && record != null && record.isVisible(false)) {
+                if (oracle.shares().count("I18", !claims.wasScoped(device, key.collection()))
+                        && record != null
+                        && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
                 }
             }
@@ -260,8 +274,21 @@ public final class ShopOracle {
     /** A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no sync scope may have kept it local. */
     private boolean isOwed(Write write) {
         return !write.isGivenUp
+                && !isDeletedUnseen(write)
                 && oracle.isAcknowledged(write.transaction)
                 && !claims.wasScoped(write.device(), write.key.collection());
+    }
+
+    /** A server may refuse in silence the deletion of a document that never left its device, since nothing would remain of either. */
+    private boolean isDeletedUnseen(Write write) {
+        VersionVector deleted = write.deleted;
+        return deleted != null
+                && claims.wasRestricted(write.key)
+                && IntStream.range(0, peers.size())
+                        .filter(peer -> peer != write.device())
+                        .mapToObj(peer -> oracle.everShown(peer, write.key))
+                        .allMatch(shown ->
+                                IntStream.range(0, deleted.size()).allMatch(i -> shown.indexOf(deleted.actor(i)) < 0));
     }
 
     private boolean hasReached(int peer, Write write) {
