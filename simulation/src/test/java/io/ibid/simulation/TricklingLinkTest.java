@@ -110,6 +110,40 @@ class TricklingLinkTest extends SessionScene {
     }
 
     @Test
+    void a_small_catch_up_on_a_fast_link_needs_no_probe() {
+        meetAndPart(10_000_000);
+        insertFortyKilobytes(server, "down");
+        lab.sent.clear();
+        device.start(List.of(route.address()), List.of(CARS));
+        lab.run(1_000);
+
+        assertThat(Lab.knows(device, "cars", "down19")).isTrue();
+        assertThat(lab.labels()).doesNotContain("PING");
+    }
+
+    @Test
+    void a_catch_up_arrives_although_no_session_lasts_for_one_large_frame() {
+        meetAndPart(1_000);
+        insertFortyKilobytes(server, "down");
+        device.start(List.of(route.address()), List.of(CARS));
+        for (int i = 0; i < 12; i++) {
+            lab.run(10_000);
+            lab.network.resetOne();
+        }
+
+        assertThat(Lab.knows(device, "cars", "down19")).isTrue();
+    }
+
+    private void meetAndPart(long bytesPerSecond) {
+        prepare(LinkProfile.LAN, bytesPerSecond);
+        start(CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "first", "x", 0));
+        lab.run(5_000);
+        device.die(false);
+        lab.run(1_000);
+    }
+
+    @Test
     void a_large_change_overtakes_a_backfill() {
         prepare(LinkProfile.WEBSOCKET, 20_000);
         start(CARS);

@@ -48,6 +48,9 @@ public final class PeerProgress {
     /** The peer as that session knew it; null if there was none. */
     private @Nullable Recipient lastRecipient;
 
+    /** Whether the last session of this process ended with nothing to send or to acknowledge. */
+    private boolean wasCaughtUp;
+
     // ---- incoming; the resume token is in the registry's bounded cache
 
     /** The number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
@@ -159,6 +162,14 @@ public final class PeerProgress {
         lastRecipient = recipient;
         lastReceivedMs = Math.max(lastReceivedMs, lastContentMs);
         markSeen();
+    }
+
+    public boolean wasCaughtUp() {
+        return wasCaughtUp;
+    }
+
+    public void setWasCaughtUp(boolean isCaughtUp) {
+        wasCaughtUp = isCaughtUp;
     }
 
     public void setLastError(String error) {

@@ -56,8 +56,11 @@ final class SendStream {
     private long sentChunks;
     private long documentsSinceCut;
     private long bytesSinceCut;
-    /** Whether no CUT has closed the lane in this session. Until then the live lane may have any backlog, and is paced. */
-    private boolean isCatchingUp = true;
+    /**
+     * Whether the live lane is paced from its first byte until its first CUT. That is so unless the last session has delivered everything,
+     * since this link may not last for one large frame.
+     */
+    private boolean isCatchingUp;
 
     /** The remote peer's last MODE. Only the live lane can be lazy. */
     private boolean isLazy;
@@ -69,6 +72,7 @@ final class SendStream {
     SendStream(int number, SendContext context, Supplier<SortedMap<String, Long>> tagChanges) {
         this.number = number;
         this.context = context;
+        this.isCatchingUp = !context.host().progress(context.remote()).wasCaughtUp();
         this.tagChanges = tagChanges;
         this.buffer = new EntryBuffer(number, context.out(), context.staging());
         this.chunkBytes = Math.min(

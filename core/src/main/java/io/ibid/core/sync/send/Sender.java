@@ -452,6 +452,11 @@ public final class Sender {
         return !subscriptions.hasWildcard() && context.setAside().isEmpty() && (!isResumed() || unit.head() > 0);
     }
 
+    /** Whether nothing is left to send, and the last unit is acknowledged. */
+    public boolean hasDeliveredAll() {
+        return phase == Phase.STREAMING && pump.isCaughtUp() && !unit.isAwaitingAnswer();
+    }
+
     /** Whether all subscriptions are complete and nothing is left to send. */
     public boolean isCaughtUp() {
         return phase == Phase.STREAMING && maySkipCommits() && pump.isCaughtUp();

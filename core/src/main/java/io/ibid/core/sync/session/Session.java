@@ -596,6 +596,9 @@ public final class Session implements Link.Handler, SessionContext {
         phase = phase.transitionTo(Phase.ENDED, this);
         invalidateStatus();
         log.debug("The session with {} has ended: {}", name(), reason);
+        if (wasEstablished()) {
+            progress().setWasCaughtUp(sender().hasDeliveredAll());
+        }
         release();
     }
 
