@@ -116,9 +116,7 @@ final class Handshake {
                     "HELLO limits frames to " + hello.frameBytesMax() + " bytes; at least " + REMOTE_FRAME_BYTES_MIN
                             + " are required");
         }
-        if ((hello.capabilities() & Message.Hello.LANES) == 0) {
-            throw new ProtocolException(FaultCode.VERSION, "HELLO lacks the capability lanes, which every release has");
-        }
+
         remoteNonce = hello.nonce();
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),

@@ -58,7 +58,7 @@ public sealed interface Message {
 
         public static final long PROTOCOL = 1;
         public static final long LZ4 = 1;
-        /** Backfills use lanes of their own. Every release announces this. */
+        /** Backfills use lanes of their own. Every release announces this, so senders take it for granted. */
         public static final long LANES = 2;
         /** The peer obeys {@link Mode}. */
         public static final long LAZY = 4;
