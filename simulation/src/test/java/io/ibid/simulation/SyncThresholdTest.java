@@ -66,6 +66,7 @@ class SyncThresholdTest extends SessionScene {
         under(production.with(SyncThreshold.LAZY_WAIT_MS, 300), this::eagerLinkIsLate);
         under(production, this::serverLeavesDuringProgressiveSync);
         under(production, this::twoProofsOfOneRestore);
+        under(production.with(SyncThreshold.RECONCILIATION_ROUNDS, 1), this::tooManyRounds);
         under(production, this::rangeThatTheReceiverLacks);
         under(production, new NarrowedScanTest()::a_result_that_is_too_long_to_list_is_found_by_the_scan);
         under(
@@ -116,6 +117,18 @@ class SyncThresholdTest extends SessionScene {
                 .the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(
                         SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);
         new MassEvictionTest().a_sender_that_is_told_of_too_many_reconnects_once();
+    }
+
+    private void tooManyRounds() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(), CARS);
+        insertCars(server, 900);
+        insertCars(device, 800);
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(5_000);
+        assertThat(Lab.knows(device, "cars", "id-100899")).isTrue();
     }
 
     private void oversizedFrame() {
