@@ -140,6 +140,13 @@ class ContentDeliveryTest {
         }
     }
 
+    private static Value.Struct order(Content photo) {
+        return Value.Struct.builder()
+                .put("_id", Value.of("p"))
+                .put("image", AttachmentToken.of(photo.id(), photo.length(), Value.Struct.EMPTY))
+                .build();
+    }
+
     private static boolean stores(SimulatedPeer peer, Content content) {
         try (Snapshot snapshot = peer.disk().snapshot()) {
             return BlobTable.isWhole(snapshot, content.id());
@@ -186,12 +193,8 @@ class ContentDeliveryTest {
         Scene scene = new Scene();
         SimulatedPeer till = scene.device(Permissions.ALL);
         Content photo = scene.photos.add(till, bytes(PHOTO_BYTES));
-        Value.Struct order = Value.Struct.builder()
-                .put("_id", Value.of("p"))
-                .put("image", AttachmentToken.of(photo.id(), photo.length(), Value.Struct.EMPTY))
-                .build();
         scene.lab.write(till, t -> {
-            t.insert(PHOTOS, order, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+            t.insert(PHOTOS, order(photo), Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
             Lab.evict(t, PHOTOS, "p");
         });
         assertThat(undelivered(till)).hasSize(1);
@@ -348,6 +351,21 @@ class ContentDeliveryTest {
         leaveBehind(scene, till, scene.server, "p");
         scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), null));
         assertThat(undelivered(till)).isEmpty();
+    }
+
+    @Test
+    void a_token_that_one_transaction_gives_up_and_writes_again_stays_undelivered() {
+        Scene scene = new Scene();
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        Content photo = scene.photos.share(till, bytes(100));
+        scene.lab.write(till, t -> {
+            t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), null);
+            t.insert(PHOTOS, order(photo), Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
+        });
+        assertThat(undelivered(till)).hasSize(1);
+        scene.evict(till, "p");
+        scene.connect(till, scene.server);
+        scene.awaitDelivery(till, photo);
     }
 
     @Test

@@ -511,12 +511,27 @@ public final class Transaction implements Target {
     }
 
     private Iterable<Change.DocumentChange> sealDocuments() {
+        keepRewrittenContents();
         List<Change.DocumentChange> releases = retainer.releases(key -> {
             Pending pending = pendings.get(key);
             return pending != null && (pending.isChanged() || pending.evicted() != null);
         });
         sealed = true;
         return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc));
+    }
+
+    /** A content that was given up stays undelivered if the transaction has written its token again. */
+    private void keepRewrittenContents() {
+        for (ReferenceTrust.Reference token : UndeliveredContents.removedBy(sidePuts)) {
+            Pending pending = pendings.get(token.document());
+            UndeliveredContents.Entry entry = new UndeliveredContents(image).get(token.id(), token.document());
+            if (pending != null
+                    && entry != null
+                    && pending.isChanged()
+                    && References.of(pending.record(image)).contains(token.id())) {
+                sidePuts.addAll(entry.puts());
+            }
+        }
     }
 
     private Change commit(Iterable<Change.DocumentChange> documents) {
