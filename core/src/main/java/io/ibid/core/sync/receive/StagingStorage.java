@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
@@ -13,12 +14,15 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Where all sessions of a database stage changes: in memory up to an {@link Allowance} per session, and beyond it in the scratch storage.
  * Nothing here has to survive a restart, so nothing is fsynced. Loop only, except {@link #snapshot}.
  */
 final class StagingStorage {
+    private static final Logger log = Logs.of(StagingStorage.class);
+
     private final Storage scratch;
     private final Offload offload;
     private final Timers timers;
@@ -30,6 +34,9 @@ final class StagingStorage {
     private final Queue<Write> writes = new ArrayDeque<>();
 
     private boolean isWriting;
+    /** Whether the last attempt has failed, so that a full disk causes one warning. */
+    private boolean isFailing;
+
     private long lastSegmentId;
 
     private record Write(Batch batch, Consumer<@Nullable Throwable> done) {}
@@ -85,6 +92,10 @@ final class StagingStorage {
 
     private void attempt(Write write, int failures) {
         offload.run(() -> scratch.write(write.batch), failure -> {
+            if (failure != null && !isFailing) {
+                log.warn("Staging received changes failed, and will be retried: {}", failure.getMessage());
+            }
+            isFailing = failure != null;
             if (failure != null && StorageRetry.isDue(failure, failures)) {
                 timers.after(StorageRetry.DELAY_MS, () -> attempt(write, failures + 1));
                 return;
