@@ -302,6 +302,9 @@ public final class World implements Cluster {
         open.day.deliverLeftovers();
         open.oracle.requireAllDelivered();
         if (plan.endsWithBacklog()) {
+ // The last logins have started backfills, which are no part of the backlog.
+ time.runUntil(time.nowUs() + QUIET_US);
+ runWhileActive();
             new Backlog(this, random.split()).deliver();
         }
         seen.requireNobodyAccused();
@@ -310,6 +313,10 @@ public final class World implements Cluster {
     /** Anti-entropy may repair an unselected copy at any time, so the world does not end while that is passed on. The wait is bounded. */
     private void runUntilQuiet() {
         time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
+        runWhileActive();
+    }
+
+    private void runWhileActive() {
         long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
         while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastCommitUs < QUIET_US)) {
             time.runUntil(time.nowUs() + QUIET_US);

@@ -136,7 +136,9 @@ public final class Claims {
         return users.containsKey(peer) ? users.get(peer).getLast() : User.NOBODY;
     }
 
-    /** Whether the present logins let the sender hand the document over, and the receiver read it. */
+    boolean hasLogins() { return !users.isEmpty(); }
+
+ /** Whether the present logins let the sender hand the document over, and the receiver read it. */
     boolean mayPass(int sender, int receiver, DocumentKey key) {
         return user(sender).rights().mayWrite(key) && user(receiver).rights().mayRead(key);
     }
@@ -348,13 +350,13 @@ public final class Claims {
     }
 
     /**
-     * Likewise, because of what the document is now. Who keeps a collection to himself may select a document by what he has written into it, and
-     * nobody else knows of that.
+     * Likewise, because of what the document is now. A receiver whose scope or login withholds its own writes may select a document by one of them,
+     * which no sender knows.
      */
     boolean isOwedWhileSelected(int supplier, int receiver, Record record) {
         String collection = record.key().collection();
         return isOpen(supplier, receiver, collection)
-                && isOpen(receiver, supplier, collection)
+                && isOpen(receiver, supplier, collection) && user(receiver).rights().mayWrite(record.key())
                 && isSelected(wished.get(receiver), record);
     }
 
