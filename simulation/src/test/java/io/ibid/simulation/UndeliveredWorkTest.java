@@ -102,6 +102,28 @@ class UndeliveredWorkTest {
         return DocumentId.of(Value.of(id));
     }
 
+    @Test
+    void the_delivery_of_anns_copy_does_not_pass_for_that_of_bens_refused_change() {
+        annIsOffline(Shops.of("a"));
+        put("a/1", "by ann");
+        SimulatedPeer carrier = shops.device(Shops.of("a"), till);
+        database().sync().disconnect(server.address());
+        sync();
+        assertThat(Shops.text(carrier, "a/1")).isEqualTo("by ann");
+        carrier.die(false);
+        logInOffline("ben", Shops.of("b"));
+        long commit = put("a/1", "by ben");
+        database().sync().connect(server.address());
+        sync();
+        lab.start(carrier, List.of(server), ALL_PHOTOS);
+        for (int step = 0; step < 600; step++) {
+            lab.run(100);
+            assertThat(isSynced(commit)).isFalse();
+        }
+        assertThat(Shops.text(server, "a/1")).isEqualTo("by ann");
+        assertThat(Shops.notSynced(till)).containsExactly("a/1 permissionDenied");
+    }
+
     private void assertAllSynced() {
         assertThat(undelivered()).isEmpty();
         assertThat(Shops.notSynced(till)).isEmpty();

@@ -247,6 +247,10 @@ final class RetainedOffers {
             }
             if (!written.isEmpty()) {
                 open.put(key, offer(sent, written));
+                if (context.setAside().isListed(key) && snapshot.record(key) != null) {
+                    // The unit's ACK takes the document off the list, so the unit must carry the stored version too.
+                    lanes.live().enqueueRetry(key);
+                }
             }
         }
 
