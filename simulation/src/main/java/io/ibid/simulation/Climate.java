@@ -4,7 +4,6 @@ import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.scenario.WorldPlan;
-import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -18,7 +17,7 @@ import java.util.SplittableRandom;
  */
 public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
 
-    private static final int SHOP_PERCENT = 0;
+    private static final int SHOP_PERCENT = 25;
     /** The values that thresholds have. Worlds with tiny ones also restore folders from backups. */
     public enum Thresholds {
         /** The values of production in every world. */
@@ -60,7 +59,7 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))
-                        .with(plan.endsWithBacklog() ? keepingInterruptedTransfers(tuning(seed)) : tuning(seed))
+                        .with(tuning(seed))
                 : plan;
     }
 
@@ -71,19 +70,6 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
         return new SplittableRandom(seed * 61 + 5).nextInt(100) < shopPercent
                 ? WorldPlan.ofShop(seed, peers)
                 : WorldPlan.ofStorm(seed, peers, ablation);
-    }
-
-    /** No progress is promised if a receiver drops what it has staged before the next session can use it. */
-    private static Tuning keepingInterruptedTransfers(Tuning tuning) {
-        Tuning kept = tuning;
-        for (SyncThreshold limit : List.of(
-                SyncThreshold.INTERRUPTED_BACKFILL_MS,
-                SyncThreshold.REUSABLE_BYTES,
-                SyncThreshold.REUSABLE_SEGMENTS,
-                SyncThreshold.COMPARED_RUN_BYTES)) {
-            kept = kept.with(limit, limit.range().production());
-        }
-        return kept;
     }
 
     /** Anti-entropy runs every few seconds in a fifth of the worlds. */

@@ -136,9 +136,11 @@ public final class Claims {
         return users.containsKey(peer) ? users.get(peer).getLast() : User.NOBODY;
     }
 
-    boolean hasLogins() { return !users.isEmpty(); }
+    boolean hasLogins() {
+        return !users.isEmpty();
+    }
 
- /** Whether the present logins let the sender hand the document over, and the receiver read it. */
+    /** Whether the present logins let the sender hand the document over, and the receiver read it. */
     boolean mayPass(int sender, int receiver, DocumentKey key) {
         return user(sender).rights().mayWrite(key) && user(receiver).rights().mayRead(key);
     }
@@ -356,7 +358,8 @@ public final class Claims {
     boolean isOwedWhileSelected(int supplier, int receiver, Record record) {
         String collection = record.key().collection();
         return isOpen(supplier, receiver, collection)
-                && isOpen(receiver, supplier, collection) && user(receiver).rights().mayWrite(record.key())
+                && isOpen(receiver, supplier, collection)
+                && user(receiver).rights().mayWrite(record.key())
                 && isSelected(wished.get(receiver), record);
     }
 

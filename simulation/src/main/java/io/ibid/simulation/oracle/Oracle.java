@@ -453,13 +453,18 @@ public final class Oracle {
 
     /** The receiver has, durably, everything that it is promised of what the supplier had shown at its commit. */
     void has(String invariant, int receiver, Published state, int supplier, long commit, SortedSet<Wish> wishes) {
-        // With logins, undelivered work holds the synced commit behind the acknowledged one, and the sender may have evicted in between.
-        List<DocumentKey> evictedSince = invariant.equals("I9") && claims.hasLogins() ? shown(supplier).gaps.openSince(commit) : List.of();
+        // With logins, undelivered work holds the synced commit behind the acknowledged one, and the sender may have
+        // evicted in between.
+        List<DocumentKey> evictedSince = invariant.equals("I9") && claims.hasLogins()
+                ? shown(supplier).gaps.openSince(commit)
+                : List.of();
         BiPredicate<DocumentKey, Shown.Version> promised = (key, had) -> {
             Record own = Claims.selectsByKind(wishes, key.collection()) ? state.record(key) : null;
-            return Claims.isWanted(wishes, key, had.kind(), own) && shares.count(
+            return Claims.isWanted(wishes, key, had.kind(), own)
+                    && shares.count(
                             invariant,
-                            !shown(receiver).gaps.isLost(key) && !evictedSince.contains(key)
+                            !shown(receiver).gaps.isLost(key)
+                                    && !evictedSince.contains(key)
                                     && claims.isPromised(supplier, receiver, wishes, key, had.kind(), own));
         };
         requireKept(

@@ -82,7 +82,30 @@ public record WorldPlan(
 
     /** The same world under other thresholds. */
     public WorldPlan with(Tuning other) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, kind, other);
+        return new WorldPlan(
+                seed,
+                ablation,
+                population,
+                machine,
+                traffic,
+                stepsMax,
+                absent,
+                schedule,
+                kind,
+                endsWithBacklog() ? keepingInterruptedTransfers(other) : other);
+    }
+
+    /** No progress is promised if a receiver drops what it has staged before the next session can use it. */
+    private static Tuning keepingInterruptedTransfers(Tuning tuning) {
+        Tuning kept = tuning;
+        for (SyncThreshold limit : List.of(
+                SyncThreshold.INTERRUPTED_BACKFILL_MS,
+                SyncThreshold.REUSABLE_BYTES,
+                SyncThreshold.REUSABLE_SEGMENTS,
+                SyncThreshold.COMPARED_RUN_BYTES)) {
+            kept = kept.with(limit, limit.range().production());
+        }
+        return kept;
     }
 
     /** The same world, in a {@code Storm}. */
