@@ -37,7 +37,7 @@ public enum TransportThreshold implements Threshold {
     /** Bytes of queued frames that are gathered into one write. */
     LINK_WRITE_BATCH_BYTES(Range.tunable(64 << 10, 1, 1_024)),
     /** Size of the pieces in which a message crosses a carrier that delivers only whole pieces, such as a WebSocket. */
-    LINK_PIECE_BYTES(Range.tunable(4 << 10, 64, 512)),
+    LINK_PIECE_BYTES(Range.tunable(2 << 10, 64, 512)),
     /** Size of a socket's read buffer; the rest of a longer frame is read directly into the frame. */
     LINK_READ_BUFFER_BYTES(Range.tunable(512, 4, 32)),
     /** Size from which a frame is compressed. */
