@@ -353,6 +353,82 @@ class ContentDeliveryTest {
         assertThat(undelivered(till)).isEmpty();
     }
 
+    /** The server has the document, and its photo is on its way. */
+    private static Content startUpload(Scene scene, SimulatedPeer till, String id) {
+        Content photo = scene.photos.share(till, id, bytes(1_500_000));
+        scene.connect(till, scene.server);
+        scene.lab.run(2_000);
+        scene.disconnect(till, scene.server);
+        assertThat(Lab.knows(scene.server, PHOTOS, id)).isTrue();
+        return photo;
+    }
+
+    @Test
+    void giving_up_a_refused_change_keeps_a_photo_whose_token_the_server_has() {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        Content photo = startUpload(scene, till, "p");
+        scene.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "refused"));
+        scene.connect(till, scene.server);
+        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+
+        scene.lab.write(till, t -> assertThat(t.giveUpRefused(PHOTOS, DocumentId.of(Value.of("p"))))
+                .isTrue());
+
+        assertThat(undelivered(till)).hasSize(1);
+        scene.awaitDelivery(till, photo);
+    }
+
+    @Test
+    void giving_up_a_refused_change_drops_the_photo_that_it_added() {
+        Scene scene = new Scene();
+        SimulatedPeer till = scene.device(SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        scene.photos.share(till, bytes(100));
+        scene.connect(till, scene.server);
+        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+
+        scene.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+
+        assertThat(undelivered(till)).isEmpty();
+    }
+
+    @Test
+    void a_photo_goes_only_with_the_work_of_its_author_even_two_users_later() {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        startUpload(scene, till, "p");
+        for (String user : List.of("b", "c")) {
+            scene.logIn(till, user, Permissions.ALL);
+            scene.lab.run(100);
+        }
+        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "of c"));
+
+        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "c"));
+        assertThat(undelivered(till)).extracting(Undelivered::userId).containsExactly("a");
+
+        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "a"));
+        assertThat(undelivered(till)).isEmpty();
+    }
+
+    @Test
+    void a_former_users_copy_of_a_document_holds_back_no_photo_that_the_next_user_adds_to_it() {
+        Scene scene = new Scene();
+        scene.photos.share(scene.server, "other", bytes(100)); // so the server fetches nothing by itself
+        SimulatedPeer till = scene.device(Shops.of("south"));
+        scene.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/1", "note", "refused"));
+        scene.logIn(till, "b", Shops.of("north"));
+        scene.lab.run(100);
+        scene.photos.share(till, "north/1", bytes(100));
+        long commit = Lab.head(till);
+
+        scene.connect(till, scene.server);
+        scene.lab.run(5_000);
+
+        assertThat(undelivered(till)).isEmpty();
+        assertThat(scene.synced(till)).isGreaterThanOrEqualTo(commit);
+    }
+
     @Test
     void a_token_that_one_transaction_gives_up_and_writes_again_stays_undelivered() {
         Scene scene = new Scene();

@@ -7,6 +7,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -52,7 +53,7 @@ final class ContentDestinations implements Destinations {
     public boolean isTokenDelivered(Published now, UndeliveredContents.Entry entry) {
         DocumentKey key = entry.document();
         Record record = now.record(key);
-        return now.retained().copies(key).isEmpty()
+        return !RetainedDocuments.references(now.retained().copies(key)).contains(entry.id())
                 && (record == null
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
     }

@@ -36,10 +36,9 @@ final class ContentWork implements UndeliveredSource {
     public List<Undelivered> list(Published now) {
         UndeliveredContents entries = new UndeliveredContents(now.image());
         List<Undelivered> work = new ArrayList<>();
-        List<LoginTable.User> users = LoginTable.users(now.image());
         for (String collection : entries.collections()) {
             if (sync.deliveries().isExpected(collection)
-                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry, users))) != null) {
+                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry))) != null) {
                 break;
             }
         }
@@ -52,7 +51,7 @@ final class ContentWork implements UndeliveredSource {
     }
 
     /** A content waits for the reason for which its document does. */
-    private Undelivered describe(Published now, Entry entry, List<LoginTable.User> users) {
+    private Undelivered describe(Published now, Entry entry) {
         Record record = now.recordOrRetained(entry.document());
         String reason = isInCopyOfOtherUser(now, entry)
                 ? Undelivered.OTHER_USER
@@ -64,7 +63,7 @@ final class ContentWork implements UndeliveredSource {
                 entry.id(),
                 !References.of(now.record(entry.document())).contains(entry.id()),
                 Objects.requireNonNullElse(reason, Undelivered.WAITING),
-                users.stream().anyMatch(user -> user.id().equals(entry.author())) ? entry.author() : null,
+                entry.author().isEmpty() ? null : entry.author(),
                 head == null ? 0 : head.length());
     }
 

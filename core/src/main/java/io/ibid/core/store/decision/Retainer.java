@@ -20,6 +20,7 @@ import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -127,8 +128,22 @@ final class Retainer {
 
     /** Whether the stored document, or the present user's copy of it, has a change that was refused. */
     boolean isRefused(Pending pending) {
-        Record newest = pending.base == null ? stored.get(pending.key) : pending.base;
-        return newest != null && retention.delivery().refusal(newest) != null;
+        Record newest = newest(pending);
+        return newest != null
+                && retention.delivery().isExpected(pending.key.collection())
+                && retention.delivery().refusal(newest) != null;
+    }
+
+    /** Whether a content's token belongs to the refused changes. One that was relayed, or delivered before them, does not. */
+    boolean isRefused(Pending pending, UndeliveredContents.Entry content) {
+        Record newest = Objects.requireNonNull(newest(pending));
+        return content.commit() == 0
+                ? !content.author().isEmpty()
+                : !retention.delivery().isSettled(newest, content.commit());
+    }
+
+    private @Nullable Record newest(Pending pending) {
+        return pending.base == null ? stored.get(pending.key) : pending.base;
     }
 
     int presentUser() {
@@ -148,11 +163,26 @@ final class Retainer {
 
     /** Drops the user's stored copy. Returns whether there was one. */
     boolean giveUp(DocumentKey key, int user) {
-        return stored.get(user, key) != null && givenUp.add(new GivenUp(key, user));
+        return user >= 0 && stored.get(user, key) != null && givenUp.add(new GivenUp(key, user));
     }
 
-    /** Gives up the document's undelivered contents, except those that another user's version refers to. */
-    List<SidePut> contentRemovals(DocumentKey key, int user) {
+    /**
+     * Whether a content is a user's work. One without an author belongs to the present user, and to a user whose copy refers to it.
+     *
+     * @param userId null for the present user
+     */
+    boolean isOf(@Nullable String userId, UndeliveredContents.Entry content) {
+        int user = user(userId);
+        if (!content.author().isEmpty()) {
+            return userId == null ? user(content.author()) == user : userId.equals(content.author());
+        }
+        return user == presentUser()
+                || (user >= 0
+                        && References.of(stored.get(user, content.document())).contains(content.id()));
+    }
+
+    /** Gives up some of the document's undelivered contents, but none of those that another user's version refers to. */
+    List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredContents.Entry> isMeant) {
         Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
                 .filter(copy -> !givenUp.contains(new GivenUp(key, copy.user())))
                 .toList());
@@ -161,7 +191,7 @@ final class Retainer {
         }
         return new UndeliveredContents(image)
                 .of(key).stream()
-                        .filter(entry -> !ofOthers.contains(entry.id()))
+                        .filter(entry -> isMeant.test(entry) && !ofOthers.contains(entry.id()))
                         .flatMap(entry -> entry.removals().stream())
                         .toList();
     }

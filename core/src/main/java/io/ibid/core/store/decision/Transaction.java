@@ -50,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -280,7 +281,7 @@ public final class Transaction implements Target {
         }
         Document copy = retainer.copyOf(pending, record);
         if (!retainer.keepsContents(collection) && !References.of(pending.base).isEmpty()) {
-            sidePuts.addAll(retainer.contentRemovals(pending.key, retainer.presentUser()));
+            sidePuts.addAll(retainer.contentRemovals(pending.key, retainer.presentUser(), any -> true));
         }
         if (copy != null && retainer.isRefused(pending)) {
             sidePuts.add(retainer.suspension(
@@ -306,18 +307,19 @@ public final class Transaction implements Target {
         return !pending.isChanged()
                 && pending.evicted() == null
                 && retainer.isRefused(pending)
-                && giveUp(collection, id, null);
+                && giveUp(pending.key, null, content -> retainer.isRefused(pending, content));
     }
 
     @Override
     public boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
-        DocumentKey key = new DocumentKey(collection, id);
+        return giveUp(new DocumentKey(collection, id), userId, any -> true);
+    }
+
+    /** @param isMeant which of the user's undelivered contents go too */
+    private boolean giveUp(DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
         int user = retainer.user(userId);
-        if (user < 0) {
-            return false;
-        }
         boolean hadCopy = retainer.giveUp(key, user);
-        List<SidePut> contents = retainer.contentRemovals(key, user);
+        List<SidePut> contents = retainer.contentRemovals(key, user, isMeant.and(content -> retainer.isOf(userId, content)));
         sidePuts.addAll(contents);
         if (user != retainer.presentUser()) {
             return hadCopy || !contents.isEmpty();
