@@ -157,4 +157,25 @@ class RefusedEvictionTest extends DegradationScene {
         assertThat(degradations(device)).isEmpty();
         assertThat(synced()).isEqualTo(Lab.head(device));
     }
+
+    @Test
+    void an_eviction_by_id_on_a_server_keeps_a_tombstone_that_a_device_has_refused() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        insert(server, "a");
+        lab.run(1_000);
+        device.jumpClock(-YEARS_MS);
+        lab.write(server, t -> Lab.delete(t, "cars", "a"));
+        lab.run(2_000);
+        assertThat(degradations(server)).containsExactly("outgoing a timestampTooFarAhead");
+
+        lab.write(server, t -> {
+            Lab.giveUpRefused(t, "cars", "a");
+            Lab.insert(t, "cars", "b");
+        });
+
+        assertThat(Lab.knows(server, "cars", "a")).isTrue();
+    }
 }
